@@ -1,6 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import dev.coordinator.journal.v1.ImageHeader;
 import dev.coordinator.journal.v1.PoolState;
 import dev.coordinator.server.cluster.RosterHistory;
@@ -37,7 +40,8 @@ import java.util.zip.CheckedOutputStream;
 public final class SnapshotCodec {
 
     private static final byte[] MAGIC = {'C', 'O', 'O', 'R', 'D', 'I', 'M', 'G'};
-    private static final int MAX_BYTES_A_MESSAGE = 256 << 20;
+    private static final int MAX_MESSAGE_BYTES = 256 << 20;
+    private static final int MAX_BUFFER_BYTES = 4_096;
 
     private SnapshotCodec() {}
 
@@ -180,12 +184,12 @@ public final class SnapshotCodec {
     private static <S> RestoredSnapshot<S> readMessages(
             DataInputStream in, Function<StateSnapshot, S> begin, BiConsumer<S, PoolSnapshot> restore)
             throws IOException {
-        ImageHeader header = ImageHeader.parseFrom(message(in));
+        ImageHeader header = message(in, ImageHeader.newBuilder()).build();
         LogEntryCodec.requireFormat(header.getFormat());
         UnknownFieldCheck.check(header);
         S state = begin.apply(frame(header));
         for (long i = 0; i < header.getPools(); i++) {
-            PoolState pool = PoolState.parseFrom(message(in));
+            PoolState pool = message(in, PoolState.newBuilder()).build();
             UnknownFieldCheck.check(pool);
             restore.accept(state, PoolCodec.decode(pool));
         }
@@ -211,16 +215,24 @@ public final class SnapshotCodec {
         return number == 0 ? RulesVersion.V1 : CommandCodec.rulesVersion(number);
     }
 
-    private static byte[] message(DataInputStream in) throws IOException {
+    /**
+     * Parses while it reads. The checksum comes last, so the length may be damaged, and buffering that many bytes could
+     * exhaust the memory.
+     */
+    private static <B extends MessageLite.Builder> B message(DataInputStream in, B message) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > MAX_BYTES_A_MESSAGE) {
+        if (length < 0 || length > MAX_MESSAGE_BYTES) {
             throw new DecodingException("the snapshot is damaged: it has a message of " + length + " bytes");
         }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
+        CodedInputStream bytes = length <= MAX_BUFFER_BYTES
+                ? CodedInputStream.newInstance(in.readNBytes(length))
+                : CodedInputStream.newInstance(ByteStreams.limit(in, length), MAX_BUFFER_BYTES);
+        message.mergeFrom(bytes);
+        bytes.checkLastTagWas(0);
+        if (bytes.getTotalBytesRead() < length) {
             throw new DecodingException("the snapshot is truncated");
         }
-        return bytes;
+        return message;
     }
 
     /**

@@ -82,6 +82,16 @@ final class DamagedBytesTest {
     }
 
     @Test
+    void damagedLengthIsRejectedWithoutBufferingWhatFollows() {
+        byte[] large = Arrays.copyOf(image, 32 << 20);
+        large["COORDIMG".length()] ^= 1;
+        ByteArrayInputStream in = new ByteArrayInputStream(large);
+
+        assertThatThrownBy(() -> SnapshotCodec.read(in)).isInstanceOf(DecodingException.class);
+        assertThat(large.length - in.available()).as("bytes read").isLessThan(1 << 20);
+    }
+
+    @Test
     void laterFormatIsRejectedWithItsNumber() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
