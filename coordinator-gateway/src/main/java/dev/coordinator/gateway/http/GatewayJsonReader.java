@@ -80,10 +80,12 @@ final class GatewayJsonReader {
 
     /** Returns the field that a request may call {@code holdingEpoch} or {@code holding_epoch}. */
     static Optional<FieldDescriptor> field(Descriptor type, String name) {
-        return type.getFields().stream()
-                .filter(field ->
-                        field.getJsonName().equals(name) || field.getName().equals(name))
-                .findFirst();
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getJsonName().equals(name) || field.getName().equals(name)) {
+                return Optional.of(field);
+            }
+        }
+        return Optional.empty();
     }
 
     private void object(Message.Builder message) throws IOException, RequestRejectedException {

@@ -60,15 +60,18 @@ record RequestTarget(List<String> parts, String verb, String query) {
 
     /** Returns the decoded query parameters in order. */
     Map<String, List<String>> parameters() throws RequestRejectedException {
-        return decode(
-                "query",
-                query,
-                text -> new QueryStringDecoder(text, StandardCharsets.UTF_8, false, MAX_PARAMETERS, true).parameters());
+        return query.isEmpty()
+                ? Map.of()
+                : decode(
+                        "query",
+                        query,
+                        text -> new QueryStringDecoder(text, StandardCharsets.UTF_8, false, MAX_PARAMETERS, true)
+                                .parameters());
     }
 
     /** @param name of the field that the segment contains */
     static String decodeSegment(String name, String segment) throws RequestRejectedException {
-        return decode(name, segment, text -> new QueryStringDecoder(text).path());
+        return segment.indexOf('%') < 0 ? segment : decode(name, segment, text -> new QueryStringDecoder(text).path());
     }
 
     private static <T> T decode(String place, String text, Function<String, T> decoder)
