@@ -42,16 +42,4 @@ record ConfigKey<T>(
     String variable() {
         return EnvironmentSource.PREFIX + name.toUpperCase(Locale.ROOT).replace('.', '_');
     }
-
-    /**
-     * Returns {@code value}, for constructors of records.
-     *
-     * @throws IllegalArgumentException if the value is not allowed
-     */
-    T check(T value) {
-        valueFormat.violation(value).ifPresent(why -> {
-            throw new IllegalArgumentException(name + ": " + why);
-        });
-        return value;
-    }
 }

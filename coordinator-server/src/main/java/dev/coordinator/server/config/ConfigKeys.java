@@ -6,7 +6,6 @@ import dev.coordinator.server.config.NodeConfiguration.LogLevel;
 import dev.coordinator.server.config.NodeConfiguration.WebConsoleMode;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import dev.coordinator.server.config.ValueFormats.ClusterIdFormat;
-import dev.coordinator.server.config.WebhookListFormat.WebhookList;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,9 +25,9 @@ final class ConfigKeys {
     private static final int MILLION = 1_000_000;
     private static final Set<PosixFilePermission> OWNER_AND_GROUP = PosixFilePermissions.fromString("rw-rw----");
 
-    static final ValueFormat<String> NODE_ID_FORM = ValueFormats.id("A-Za-z0-9._-");
+    static final ValueFormat.ScalarFormat<String> NODE_ID_FORMAT = ValueFormats.id("A-Za-z0-9._-");
 
-    static final ConfigKey<String> NODE_ID = ConfigKey.required("node.id", NODE_ID_FORM)
+    static final ConfigKey<String> NODE_ID = ConfigKey.required("node.id", NODE_ID_FORMAT)
             .meaning("Which node of the cluster this is. Never reuse an id with an empty data directory.");
     static final ConfigKey<Path> DATA_DIR = ConfigKey.required("node.data_dir", ValueFormats.directory())
             .meaning(
@@ -121,7 +120,8 @@ final class ConfigKeys {
     static final ConfigKey<Integer> METRICS_POOLS = ConfigKey.of("metrics.max_pools", ValueFormats.count(0, 10_000), 0)
             .meaning("Pools with their own metrics, the first by name.");
 
-    static final ConfigKey<WebhookList> WEBHOOKS = ConfigKey.of("webhooks", new WebhookListFormat(), WebhookList.NONE)
+    static final ConfigKey<List<WebhookSettings>> WEBHOOKS = ConfigKey.of(
+                    "webhooks", new WebhookListFormat(), List.of())
             .meaning("Receivers of changes, the same on every node.");
 
     static final ConfigKey<HostPort> RAFT_LISTEN = ConfigKey.derived(

@@ -1,17 +1,11 @@
 package dev.coordinator.server.config;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.ConfigurationBuilder.ResolvedSettings;
-import dev.coordinator.server.config.CrossFieldChecks.TlsChecks;
-import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.NodeConfiguration.ClusterSettings;
-import dev.coordinator.server.config.NodeConfiguration.NodeSettings;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import dev.coordinator.server.config.RawSetting.ConfigFileSource;
 import dev.coordinator.server.config.RawSetting.EnvironmentSource;
 import dev.coordinator.server.config.RawSetting.SetOptionSource;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -20,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /** Loads the configuration of a node. */
 public final class ConfigurationLoader {
@@ -49,7 +42,19 @@ public final class ConfigurationLoader {
      */
     public static NodeConfiguration load(Path file, Map<String, String> environment, List<String> sets)
             throws ConfigurationException {
-        return new ConfigurationSources(file, environment, sets).configuration();
+        ConfigErrors errors = new ConfigErrors(file.toString());
+        Optional<List<RawSetting>> fromFile = ConfigFileSource.read(file, errors);
+        List<RawSetting> all = new ArrayList<>(fromFile.orElseGet(List::of));
+        all.addAll(EnvironmentSource.read(environment, errors));
+        all.addAll(SetOptionSource.read(sets, errors));
+        ResolvedSettings settings = new ResolvedSettings(all, errors);
+        for (ConfigKey<?> key : ConfigKeys.ALL) {
+            // A file that can't be read may well contain the key.
+            if (fromFile.isPresent() && key.required() && !settings.isSet(key)) {
+                errors.add(key.name(), "is required; set it in the file, or set " + key.variable());
+            }
+        }
+        return validate(settings, errors);
     }
 
     /** Configuration for development without DNS. */
@@ -63,28 +68,29 @@ public final class ConfigurationLoader {
      *
      * @param httpPort 0: no HTTP
      * @param dnsPort 0: no DNS
-     * @throws IllegalArgumentException if a port or the cluster id is invalid
+     * @throws IllegalArgumentException if a port is invalid or used twice
      */
     public static NodeConfiguration development(
             Path dataDir, int apiPort, int httpPort, int raftPort, int dnsPort, String clusterId) {
         HostPort api = new HostPort(DEV_HOST, apiPort);
         HostPort raft = new HostPort(DEV_HOST, raftPort);
-        return ConfigurationBuilder.build(
-                new NodeSettings(DEV_NODE, dataDir),
-                new ClusterSettings(clusterId, List.of(new ClusterNode(DEV_NODE, raft, api))),
-                new ResolvedSettings(
-                        Stream.concat(listen(ConfigKeys.HTTP_LISTEN, httpPort), listen(ConfigKeys.DNS_LISTEN, dnsPort))
-                                .toList(),
-                        new ConfigErrors(DEV_NODE)),
-                api,
-                raft);
+        ConfigErrors errors = new ConfigErrors(DEV_NODE);
+        ResolvedSettings settings = new ResolvedSettings(List.of(), errors);
+        settings.set(ConfigKeys.NODE_ID, DEV_NODE);
+        settings.set(ConfigKeys.DATA_DIR, dataDir);
+        settings.set(ConfigKeys.CLUSTER_ID, clusterId);
+        settings.set(ConfigKeys.NODES, new NodeList(List.of(new ClusterNode(DEV_NODE, raft, api))));
+        settings.set(ConfigKeys.HTTP_LISTEN, loopback(httpPort));
+        settings.set(ConfigKeys.DNS_LISTEN, loopback(dnsPort));
+        try {
+            return validate(settings, errors);
+        } catch (ConfigurationException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
-    private static Stream<RawSetting> listen(ConfigKey<?> configKey, int port) {
-        return port == 0
-                ? Stream.of()
-                : Stream.of(new RawSetting(
-                        configKey, new YamlNode.Scalar(new HostPort(DEV_HOST, port).toString(), DEV_NODE)));
+    private static Optional<HostPort> loopback(int port) {
+        return port == 0 ? Optional.empty() : Optional.of(new HostPort(DEV_HOST, port));
     }
 
     /** Creates a cluster id: 128 random bits as 32 hexadecimal digits. */
@@ -94,107 +100,27 @@ public final class ConfigurationLoader {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Combines the file, the environment and the options into one configuration, or reports all errors in them. */
-    static final class ConfigurationSources {
+    private static NodeConfiguration validate(ResolvedSettings settings, ConfigErrors errors)
+            throws ConfigurationException {
+        listenOnOwnAddress(ConfigKeys.API_LISTEN, "api", ClusterNode::api, settings, errors);
+        listenOnOwnAddress(ConfigKeys.RAFT_LISTEN, "raft", ClusterNode::raft, settings, errors);
+        new CrossFieldChecks(settings, errors).run();
+        errors.throwIfAny();
+        return settings.toConfiguration();
+    }
 
-        private final ConfigErrors configErrors;
-        private final ResolvedSettings resolvedSettings;
-        private final boolean fileRead;
-
-        ConfigurationSources(Path file, Map<String, String> environment, List<String> sets) {
-            configErrors = new ConfigErrors(file.toString());
-            Optional<List<RawSetting>> fromFile = ConfigFileSource.read(file, configErrors);
-            List<RawSetting> rawSettings = new ArrayList<>(fromFile.orElseGet(List::of));
-            rawSettings.addAll(EnvironmentSource.read(environment, configErrors));
-            rawSettings.addAll(SetOptionSource.read(sets, configErrors));
-            resolvedSettings = new ResolvedSettings(rawSettings, configErrors);
-            fileRead = fromFile.isPresent();
-        }
-
-        NodeConfiguration configuration() throws ConfigurationException {
-            if (fileRead) {
-                checkRequired();
-            }
-            checkCrossFields();
-            configErrors.throwIfAny();
-            return ConfigurationBuilder.build(
-                    resolvedSettings,
-                    listenAddress(ConfigKeys.API_LISTEN).orElseThrow(),
-                    listenAddress(ConfigKeys.RAFT_LISTEN).orElseThrow());
-        }
-
-        /** Skipped if the file could not be read, because it may well contain the keys. */
-        private void checkRequired() {
-            for (ConfigKey<?> configKey : ConfigKeys.ALL) {
-                if (configKey.required() && !resolvedSettings.isSet(configKey)) {
-                    configErrors.add(
-                            configKey.name(), "is required; set it in the file, or set " + configKey.variable());
-                }
-            }
-        }
-
-        private void checkCrossFields() {
-            CrossFieldChecks.check(
-                    new CrossFieldChecks.Values(
-                            resolvedSettings.find(ConfigKeys.NODE_ID),
-                            resolvedSettings.find(ConfigKeys.NODES),
-                            listenAddress(ConfigKeys.API_LISTEN),
-                            resolvedSettings.find(ConfigKeys.HTTP_LISTEN).flatMap(listen -> listen),
-                            listenAddress(ConfigKeys.RAFT_LISTEN),
-                            resolvedSettings.find(ConfigKeys.API_UNIX_PATH),
-                            resolvedSettings.find(ConfigKeys.HTTP_UNIX_PATH),
-                            resolvedSettings.isSet(ConfigKeys.API_TLS_CERTIFICATE),
-                            resolvedSettings.isSet(ConfigKeys.RAFT_TLS_CERTIFICATE),
-                            resolvedSettings.isSet(ConfigKeys.API_ACCESS)
-                                    || resolvedSettings
-                                            .find(ConfigKeys.API_TLS_CLIENT_AUTH)
-                                            .filter(asked -> asked != ClientAuth.REQUIRED)
-                                            .isEmpty(),
-                            resolvedSettings.find(ConfigKeys.INSECURE)),
-                    configErrors::add);
-            needsPath(ConfigKeys.API_UNIX_MODE, ConfigKeys.API_UNIX_PATH);
-            needsPath(ConfigKeys.HTTP_UNIX_MODE, ConfigKeys.HTTP_UNIX_PATH);
-            checkTls();
-        }
-
-        private void needsPath(ConfigKey<?> mode, ConfigKey<?> path) {
-            if (resolvedSettings.isSet(mode) && !resolvedSettings.isSet(path)) {
-                configErrors.add(
-                        mode.name(), "has no effect without " + path.name() + "; set that too, or remove this key");
-            }
-        }
-
-        private void checkTls() {
-            resolvedSettings
-                    .find(ConfigKeys.API_TLS_CLIENT_AUTH)
-                    .ifPresent(clientAuth -> TlsChecks.check(
-                            resolvedSettings.find(ConfigKeys.API_TLS_CERTIFICATE),
-                            resolvedSettings.find(ConfigKeys.API_TLS_KEY),
-                            resolvedSettings.find(ConfigKeys.API_TLS_CLIENT_CA),
-                            clientAuth,
-                            configErrors::add));
-            TlsChecks.check(
-                    resolvedSettings.find(ConfigKeys.RAFT_TLS_CERTIFICATE),
-                    resolvedSettings.find(ConfigKeys.RAFT_TLS_KEY),
-                    resolvedSettings.find(ConfigKeys.RAFT_TLS_CA),
-                    configErrors::add);
-        }
-
-        /**
-         * The configured address, or else this node's address in {@code cluster.nodes}, where errors are then located.
-         */
-        private Optional<HostPort> listenAddress(ConfigKey<HostPort> configKey) {
-            if (resolvedSettings.isSet(configKey)) {
-                return resolvedSettings.find(configKey);
-            }
-            boolean api = configKey.equals(ConfigKeys.API_LISTEN);
-            Function<ClusterNode, HostPort> own = api ? ClusterNode::api : ClusterNode::raft;
-            Optional<NodeList> nodes = resolvedSettings.find(ConfigKeys.NODES);
-            Optional<ClusterNode> self = nodes.flatMap(
-                    all -> resolvedSettings.find(ConfigKeys.NODE_ID).flatMap(all::find));
-            self.ifPresent(node -> configErrors.copyLocation(
-                    configKey.name(), NodeList.field(nodes.orElseThrow().nodes().indexOf(node), api ? "api" : "raft")));
-            return self.map(own);
+    /** By default, a node listens on its address in {@code cluster.nodes}. Errors then point to that line. */
+    private static void listenOnOwnAddress(
+            ConfigKey<HostPort> key,
+            String field,
+            Function<ClusterNode, HostPort> address,
+            ResolvedSettings settings,
+            ConfigErrors errors) {
+        NodeList nodes = settings.find(ConfigKeys.NODES).orElse(new NodeList(List.of()));
+        Optional<ClusterNode> self = settings.find(ConfigKeys.NODE_ID).flatMap(nodes::find);
+        if (!settings.isSet(key) && self.isPresent()) {
+            settings.set(key, address.apply(self.get()));
+            errors.copyLocation(key.name(), NodeList.field(nodes.nodes().indexOf(self.get()), field));
         }
     }
 }

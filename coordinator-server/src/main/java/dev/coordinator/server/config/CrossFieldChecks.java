@@ -1,167 +1,137 @@
 package dev.coordinator.server.config;
 
+import static dev.coordinator.server.config.ConfigKeys.API_ACCESS;
+import static dev.coordinator.server.config.ConfigKeys.API_LISTEN;
+import static dev.coordinator.server.config.ConfigKeys.API_TLS_CERTIFICATE;
+import static dev.coordinator.server.config.ConfigKeys.API_TLS_CLIENT_AUTH;
+import static dev.coordinator.server.config.ConfigKeys.API_TLS_CLIENT_CA;
+import static dev.coordinator.server.config.ConfigKeys.API_TLS_KEY;
+import static dev.coordinator.server.config.ConfigKeys.API_UNIX_MODE;
+import static dev.coordinator.server.config.ConfigKeys.API_UNIX_PATH;
+import static dev.coordinator.server.config.ConfigKeys.HTTP_LISTEN;
+import static dev.coordinator.server.config.ConfigKeys.HTTP_UNIX_MODE;
+import static dev.coordinator.server.config.ConfigKeys.HTTP_UNIX_PATH;
+import static dev.coordinator.server.config.ConfigKeys.INSECURE;
+import static dev.coordinator.server.config.ConfigKeys.NODES;
+import static dev.coordinator.server.config.ConfigKeys.NODE_ID;
+import static dev.coordinator.server.config.ConfigKeys.RAFT_LISTEN;
+import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_CA;
+import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_CERTIFICATE;
+import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_KEY;
+
 import dev.coordinator.server.config.ConfigErrors.QuotedText;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
-/** Checks between the values of different keys. */
-final class CrossFieldChecks {
+/** Checks between the values of different keys. An invalid value is already reported, and is skipped here. */
+record CrossFieldChecks(ResolvedSettings settings, ConfigErrors errors) {
 
-    private CrossFieldChecks() {}
-
-    /**
-     * Values that are checked against each other. Empty: the key is not set, or its value is invalid.
-     *
-     * @param authenticates whether callers of the API must authenticate
-     */
-    record Values(
-            Optional<String> nodeId,
-            Optional<NodeList> nodes,
-            Optional<HostPort> api,
-            Optional<HostPort> http,
-            Optional<HostPort> raft,
-            Optional<Path> apiSocket,
-            Optional<Path> httpSocket,
-            boolean apiTls,
-            boolean raftTls,
-            boolean authenticates,
-            Optional<Boolean> insecure) {}
-
-    /** Passes each key that conflicts with another one to {@code broken}, with the error. */
-    static void check(Values values, BiConsumer<String, String> broken) {
-        values.nodeId()
-                .flatMap(id -> values.nodes().flatMap(nodes -> unlistedNode(id, nodes)))
-                .ifPresent(why -> broken.accept(ConfigKeys.NODE_ID.name(), why));
-        values.insecure().ifPresent(insecure -> {
-            values.api()
-                    .flatMap(listen -> exposedApi(listen, values, insecure))
-                    .ifPresent(why -> broken.accept(ConfigKeys.API_LISTEN.name(), why));
-            values.http()
-                    .flatMap(listen -> exposedApi(listen, values, insecure))
-                    .ifPresent(why -> broken.accept(ConfigKeys.HTTP_LISTEN.name(), why));
-            values.raft()
-                    .flatMap(listen -> exposed(
-                            listen, values.raftTls(), insecure, "raft.tls.certificate, raft.tls.key and raft.tls.ca"))
-                    .ifPresent(why -> broken.accept(ConfigKeys.RAFT_LISTEN.name(), why));
-        });
-        requireDifferent(ConfigKeys.HTTP_LISTEN, values.http(), ConfigKeys.RAFT_LISTEN, values.raft(), broken);
-        requireDifferent(ConfigKeys.HTTP_LISTEN, values.http(), ConfigKeys.API_LISTEN, values.api(), broken);
-        requireDifferent(
-                ConfigKeys.HTTP_UNIX_PATH,
-                values.httpSocket().map(CrossFieldChecks::normalized),
-                ConfigKeys.API_UNIX_PATH,
-                values.apiSocket().map(CrossFieldChecks::normalized),
-                broken);
-        requireDifferent(ConfigKeys.RAFT_LISTEN, values.raft(), ConfigKeys.API_LISTEN, values.api(), broken);
+    void run() {
+        settings.find(NODE_ID).ifPresent(id -> settings.find(NODES).ifPresent(nodes -> requireListed(id, nodes)));
+        checkListeners();
+        requirePath(API_UNIX_MODE, API_UNIX_PATH);
+        requirePath(HTTP_UNIX_MODE, HTTP_UNIX_PATH);
+        settings.find(API_TLS_CLIENT_AUTH).ifPresent(this::checkApiTls);
+        checkRaftTls();
     }
 
-    private static Path normalized(Path path) {
-        return path.toAbsolutePath().normalize();
-    }
-
-    private static <T> void requireDifferent(
-            ConfigKey<?> key,
-            Optional<T> value,
-            ConfigKey<?> other,
-            Optional<T> used,
-            BiConsumer<String, String> broken) {
-        if (value.isPresent() && value.equals(used)) {
-            broken.accept(key.name(), "must differ from " + other.name() + ", which is also " + used.get());
+    private void requireListed(String id, NodeList nodes) {
+        if (nodes.find(id).isEmpty()) {
+            errors.add(NODE_ID.name(), "must be one of cluster.nodes (" + nodes.ids() + "), not " + QuotedText.of(id));
         }
     }
 
-    private static Optional<String> unlistedNode(String nodeId, NodeList nodes) {
-        return nodes.find(nodeId).isPresent()
-                ? Optional.empty()
-                : Optional.of("must be one of cluster.nodes (" + nodes.ids() + "), not " + QuotedText.of(nodeId));
-    }
-
-    private static Optional<String> exposedApi(HostPort listen, Values values, boolean insecure) {
-        if (values.apiTls() && !values.authenticates() && !insecure && !listen.isLoopback()) {
-            return Optional.of(listen + " is reachable from other machines, and callers are not authenticated, so"
-                    + " anyone who can connect controls this node; set api.access, or api.tls.client_ca and"
-                    + " `client_auth: required`, or listen on a loopback address, or set `insecure: true` if the"
-                    + " network itself is protected");
+    private void checkListeners() {
+        Optional<HostPort> api = settings.find(API_LISTEN);
+        Optional<HostPort> http = settings.find(HTTP_LISTEN).flatMap(listen -> listen);
+        Optional<HostPort> raft = settings.find(RAFT_LISTEN);
+        api.filter(this::needsProtection).ifPresent(listen -> requireProtectedApi(API_LISTEN, listen));
+        http.filter(this::needsProtection).ifPresent(listen -> requireProtectedApi(HTTP_LISTEN, listen));
+        if (raft.filter(this::needsProtection).isPresent() && !settings.isSet(RAFT_TLS_CERTIFICATE)) {
+            reportPlaintext(RAFT_LISTEN, raft.orElseThrow(), "raft.tls.certificate, raft.tls.key and raft.tls.ca");
         }
-        return exposed(listen, values.apiTls(), insecure, "api.tls.certificate and api.tls.key");
+        requireDifferent(HTTP_LISTEN, http, RAFT_LISTEN, raft);
+        requireDifferent(HTTP_LISTEN, http, API_LISTEN, api);
+        requireDifferent(HTTP_UNIX_PATH, normalized(HTTP_UNIX_PATH), API_UNIX_PATH, normalized(API_UNIX_PATH));
+        requireDifferent(RAFT_LISTEN, raft, API_LISTEN, api);
     }
 
-    private static Optional<String> exposed(HostPort listen, boolean tls, boolean insecure, String keys) {
-        return tls || insecure || listen.isLoopback()
-                ? Optional.empty()
-                : Optional.of(listen + " is reachable from other machines without TLS, so anyone who can connect"
-                        + " controls this node; set " + keys + " (`coordctl certs` creates the files), or listen on a"
+    private boolean needsProtection(HostPort listen) {
+        return !listen.isLoopback() && settings.find(INSECURE).equals(Optional.of(false));
+    }
+
+    private void requireProtectedApi(ConfigKey<?> key, HostPort listen) {
+        boolean admitsAnonymous = !settings.isSet(API_ACCESS)
+                && settings.find(API_TLS_CLIENT_AUTH)
+                        .filter(auth -> auth != ClientAuth.REQUIRED)
+                        .isPresent();
+        if (!settings.isSet(API_TLS_CERTIFICATE)) {
+            reportPlaintext(key, listen, "api.tls.certificate and api.tls.key");
+        } else if (admitsAnonymous) {
+            errors.add(
+                    key.name(),
+                    listen + " is reachable from other machines, and callers are not authenticated, so"
+                            + " anyone who can connect controls this node; set api.access, or api.tls.client_ca and"
+                            + " `client_auth: required`, or listen on a loopback address, or set `insecure: true` if the"
+                            + " network itself is protected");
+        }
+    }
+
+    private void reportPlaintext(ConfigKey<?> key, HostPort listen, String tlsKeys) {
+        errors.add(
+                key.name(),
+                listen + " is reachable from other machines without TLS, so anyone who can connect"
+                        + " controls this node; set " + tlsKeys
+                        + " (`coordctl certs` creates the files), or listen on a"
                         + " loopback address, or set `insecure: true` if the network itself is protected");
     }
 
-    /** Checks which TLS settings are set together. The content of the files is checked when they are read. */
-    static final class TlsChecks {
+    private Optional<Path> normalized(ConfigKey<Path> key) {
+        return settings.find(key).map(path -> path.toAbsolutePath().normalize());
+    }
 
-        private TlsChecks() {}
-
-        /** TLS for clients. */
-        static void check(
-                Optional<Path> certificate,
-                Optional<Path> key,
-                Optional<Path> clientCa,
-                ClientAuth clientAuth,
-                BiConsumer<String, String> broken) {
-            requireBoth(ConfigKeys.API_TLS_CERTIFICATE, certificate, ConfigKeys.API_TLS_KEY, key, broken);
-            requireBoth(ConfigKeys.API_TLS_KEY, key, ConfigKeys.API_TLS_CERTIFICATE, certificate, broken);
-            boolean asked = clientAuth != ClientAuth.NONE;
-            if (asked && clientCa.isEmpty()) {
-                reportMissing(
-                        ConfigKeys.API_TLS_CLIENT_CA,
-                        ConfigKeys.API_TLS_CLIENT_AUTH,
-                        ConfigKeys.API_TLS_CLIENT_AUTH.valueFormat().write(clientAuth),
-                        broken);
-            }
-            if (!asked && clientCa.isPresent()) {
-                broken.accept(
-                        ConfigKeys.API_TLS_CLIENT_CA.name(),
-                        "has no effect while api.tls.client_auth is none; set that to optional or required, or remove"
-                                + " this key");
-            }
-            if (asked && certificate.isEmpty() && key.isEmpty()) {
-                reportMissing(
-                        ConfigKeys.API_TLS_CERTIFICATE,
-                        ConfigKeys.API_TLS_CLIENT_AUTH,
-                        ConfigKeys.API_TLS_CLIENT_AUTH.valueFormat().write(clientAuth),
-                        broken);
-            }
+    private <T> void requireDifferent(ConfigKey<?> key, Optional<T> value, ConfigKey<?> other, Optional<T> used) {
+        if (value.isPresent() && value.equals(used)) {
+            errors.add(key.name(), "must differ from " + other.name() + ", which is also " + value.get());
         }
+    }
 
-        /** TLS between nodes. */
-        static void check(
-                Optional<Path> certificate, Optional<Path> key, Optional<Path> ca, BiConsumer<String, String> broken) {
-            requireBoth(ConfigKeys.RAFT_TLS_CERTIFICATE, certificate, ConfigKeys.RAFT_TLS_KEY, key, broken);
-            requireBoth(ConfigKeys.RAFT_TLS_CERTIFICATE, certificate, ConfigKeys.RAFT_TLS_CA, ca, broken);
-            if (certificate.isEmpty()) {
-                requireBoth(ConfigKeys.RAFT_TLS_KEY, key, ConfigKeys.RAFT_TLS_CERTIFICATE, certificate, broken);
-                if (key.isEmpty()) {
-                    requireBoth(ConfigKeys.RAFT_TLS_CA, ca, ConfigKeys.RAFT_TLS_CERTIFICATE, certificate, broken);
-                }
-            }
+    private void requirePath(ConfigKey<?> mode, ConfigKey<?> path) {
+        if (settings.isSet(mode) && !settings.isSet(path)) {
+            errors.add(mode.name(), "has no effect without " + path.name() + "; set that too, or remove this key");
         }
+    }
 
-        private static void requireBoth(
-                ConfigKey<Path> written,
-                Optional<Path> path,
-                ConfigKey<Path> needed,
-                Optional<Path> other,
-                BiConsumer<String, String> broken) {
-            if (path.isPresent() && other.isEmpty()) {
-                reportMissing(needed, written, path.get().toString(), broken);
+    /** The content of the files is checked when they are read. */
+    private void checkApiTls(ClientAuth clientAuth) {
+        requireWith(API_TLS_CERTIFICATE, API_TLS_KEY);
+        requireWith(API_TLS_KEY, API_TLS_CERTIFICATE);
+        if (clientAuth != ClientAuth.NONE) {
+            requireWith(API_TLS_CLIENT_AUTH, API_TLS_CLIENT_CA);
+            if (!settings.isSet(API_TLS_KEY)) {
+                requireWith(API_TLS_CLIENT_AUTH, API_TLS_CERTIFICATE);
             }
+        } else if (settings.find(API_TLS_CLIENT_CA).isPresent()) {
+            errors.add(
+                    API_TLS_CLIENT_CA.name(),
+                    "has no effect while api.tls.client_auth is none; set that to optional or required, or remove"
+                            + " this key");
         }
+    }
 
-        /** The error is located at the key that needs the missing one. */
-        private static void reportMissing(
-                ConfigKey<?> needed, ConfigKey<?> written, String value, BiConsumer<String, String> broken) {
-            broken.accept(written.name(), value + " has no effect without " + needed.name() + "; set that too");
+    private void checkRaftTls() {
+        requireWith(RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY);
+        requireWith(RAFT_TLS_CERTIFICATE, RAFT_TLS_CA);
+        requireWith(settings.isSet(RAFT_TLS_KEY) ? RAFT_TLS_KEY : RAFT_TLS_CA, RAFT_TLS_CERTIFICATE);
+    }
+
+    /** If {@code key} has a value, {@code needed} must be set too. */
+    private <T> void requireWith(ConfigKey<T> key, ConfigKey<?> needed) {
+        Optional<String> value = settings.find(key).map(key.valueFormat()::write);
+        if (value.isPresent() && !settings.isSet(needed)) {
+            errors.add(key.name(), value.get() + " has no effect without " + needed.name() + "; set that too");
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.server.config;
 
-import dev.coordinator.server.config.CrossFieldChecks.TlsChecks;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -11,6 +10,7 @@ import java.util.Set;
 
 /**
  * Complete and consistent configuration of a node, with defaults for all keys that are not set.
+ * {@link ConfigurationLoader} creates and validates it.
  *
  * @param insecure whether other machines may reach the node without TLS or authentication
  */
@@ -28,26 +28,6 @@ public record NodeConfiguration(
         ShutdownSettings shutdown,
         boolean insecure) {
 
-    /** @throws IllegalArgumentException if the settings conflict with each other */
-    public NodeConfiguration {
-        webhooks = List.copyOf(webhooks);
-        CrossFieldChecks.Values values = new CrossFieldChecks.Values(
-                Optional.of(node.id()),
-                Optional.of(new NodeList(cluster.nodes())),
-                Optional.of(api.listen()),
-                http.listen(),
-                Optional.of(raft.listen()),
-                api.unix().path(),
-                http.unix().path(),
-                api.tls().isOn(),
-                raft.tls().isOn(),
-                api.access().isPresent() || api.tls().clientAuth() == ClientAuth.REQUIRED,
-                Optional.of(insecure));
-        CrossFieldChecks.check(values, (key, why) -> {
-            throw new IllegalArgumentException(key + ": " + why);
-        });
-    }
-
     /** This node in the list of the cluster's nodes. */
     public ClusterNode self() {
         return cluster.node(node.id()).orElseThrow();
@@ -59,12 +39,7 @@ public record NodeConfiguration(
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}; one of the cluster's nodes
      * @param dataDir as configured; a relative path is resolved against the working directory
      */
-    public record NodeSettings(String id, Path dataDir) {
-
-        public NodeSettings {
-            ConfigKeys.NODE_ID.check(id);
-        }
-    }
+    public record NodeSettings(String id, Path dataDir) {}
 
     /**
      * Settings of the gRPC API.
@@ -90,13 +65,6 @@ public record NodeConfiguration(
      */
     public record ApiTls(
             Optional<Path> certificate, Optional<Path> key, Optional<Path> clientCa, ClientAuth clientAuth) {
-
-        /** @throws IllegalArgumentException if the settings contradict each other */
-        public ApiTls {
-            TlsChecks.check(certificate, key, clientCa, clientAuth, (broken, why) -> {
-                throw new IllegalArgumentException(broken + ": " + why);
-            });
-        }
 
         /** Whether TLS is required. */
         public boolean isOn() {
@@ -131,19 +99,7 @@ public record NodeConfiguration(
             int maxSessions,
             int maxWatches,
             int watchBacklog,
-            int maxRequestsPerSecond) {
-
-        public ApiLimits {
-            ConfigKeys.MAX_MESSAGE_BYTES.check((long) maxMessageBytes);
-            ConfigKeys.MAX_CONNECTIONS.check(maxConnections);
-            ConfigKeys.MAX_CALLS_PER_CONNECTION.check(maxCallsPerConnection);
-            ConfigKeys.MAX_INSTANCES_PER_SESSION.check(maxInstancesPerSession);
-            ConfigKeys.MAX_SESSIONS.check(maxSessions);
-            ConfigKeys.MAX_WATCHES.check(maxWatches);
-            ConfigKeys.WATCH_BACKLOG.check(watchBacklog);
-            ConfigKeys.MAX_REQUESTS_PER_SECOND.check(maxRequestsPerSecond);
-        }
-    }
+            int maxRequestsPerSecond) {}
 
     /**
      * Additional Unix domain socket on which the node listens; none without a path.
@@ -175,7 +131,6 @@ public record NodeConfiguration(
 
         public HttpSettings {
             hosts = List.copyOf(hosts);
-            ConfigKeys.HTTP_CONNECTIONS.check(maxConnections);
         }
     }
 
@@ -200,24 +155,14 @@ public record NodeConfiguration(
      * @param listen address on which the node accepts queries; empty: none
      * @param zone domain of all names, in lower case
      */
-    public record DnsSettings(Optional<HostPort> listen, String zone) {
-
-        public DnsSettings {
-            ConfigKeys.DNS_ZONE.check(zone);
-        }
-    }
+    public record DnsSettings(Optional<HostPort> listen, String zone) {}
 
     /**
      * Settings of the metrics page.
      *
      * @param maxPools number of pools, the first by name, with their own series; 0: none
      */
-    public record MetricsSettings(int maxPools) {
-
-        public MetricsSettings {
-            ConfigKeys.METRICS_POOLS.check(maxPools);
-        }
-    }
+    public record MetricsSettings(int maxPools) {}
 
     /**
      * Settings of the replicated log.
@@ -228,14 +173,7 @@ public record NodeConfiguration(
      * @param snapshotEntries number of entries since the last snapshot after which the next one is taken early
      */
     public record RaftSettings(
-            HostPort listen, RaftTls tls, Duration electionTimeout, Duration snapshotInterval, int snapshotEntries) {
-
-        public RaftSettings {
-            ConfigKeys.ELECTION_TIMEOUT.check(electionTimeout);
-            ConfigKeys.SNAPSHOT_INTERVAL.check(snapshotInterval);
-            ConfigKeys.SNAPSHOT_ENTRIES.check(snapshotEntries);
-        }
-    }
+            HostPort listen, RaftTls tls, Duration electionTimeout, Duration snapshotInterval, int snapshotEntries) {}
 
     /**
      * TLS settings between nodes, which authenticate each other by certificate; off unless all three are set.
@@ -245,13 +183,6 @@ public record NodeConfiguration(
      * @param ca authority of the nodes' certificates
      */
     public record RaftTls(Optional<Path> certificate, Optional<Path> key, Optional<Path> ca) {
-
-        /** @throws IllegalArgumentException if only some of them are set */
-        public RaftTls {
-            TlsChecks.check(certificate, key, ca, (broken, why) -> {
-                throw new IllegalArgumentException(broken + ": " + why);
-            });
-        }
 
         /** Whether TLS is required. */
         public boolean isOn() {
@@ -266,13 +197,7 @@ public record NodeConfiguration(
      * @param maxCommands maximum number of commands
      * @param maxBytes maximum total size
      */
-    public record QueueSettings(int maxCommands, long maxBytes) {
-
-        public QueueSettings {
-            ConfigKeys.QUEUE_COMMANDS.check(maxCommands);
-            ConfigKeys.QUEUE_BYTES.check(maxBytes);
-        }
-    }
+    public record QueueSettings(int maxCommands, long maxBytes) {}
 
     /**
      * Settings of the log.
@@ -302,12 +227,7 @@ public record NodeConfiguration(
      *
      * @param grace time that open calls have to finish after the node was asked to stop
      */
-    public record ShutdownSettings(Duration grace) {
-
-        public ShutdownSettings {
-            ConfigKeys.GRACE.check(grace);
-        }
-    }
+    public record ShutdownSettings(Duration grace) {}
 
     /**
      * Settings that must be the same on all nodes.
@@ -316,15 +236,6 @@ public record NodeConfiguration(
      * @param nodes 1 to 9 nodes, in the order of the file, with unique ids and addresses
      */
     public record ClusterSettings(String id, List<ClusterNode> nodes) {
-
-        public ClusterSettings {
-            ConfigKeys.CLUSTER_ID.check(id);
-            nodes = new NodeList(nodes).nodes();
-            List<String> broken = new NodeList(nodes).brokenRules();
-            if (!broken.isEmpty()) {
-                throw new IllegalArgumentException(String.join("; ", broken));
-            }
-        }
 
         /** The node with this id, if the list contains it. */
         public Optional<ClusterNode> node(String id) {
@@ -342,7 +253,7 @@ public record NodeConfiguration(
     public record ClusterNode(String id, HostPort raft, HostPort api) {
 
         public ClusterNode {
-            ConfigKeys.NODE_ID_FORM.violation(id).ifPresent(why -> {
+            ConfigKeys.NODE_ID_FORMAT.violation(id).ifPresent(why -> {
                 throw new IllegalArgumentException("cluster.nodes: id " + why);
             });
             requireReachable("raft", raft);

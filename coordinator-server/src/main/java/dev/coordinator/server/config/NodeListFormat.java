@@ -18,11 +18,6 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
     private static final ValueFormat<HostPort> RAFT_ADDRESS = ValueFormats.raftAddress();
 
     @Override
-    public Class<NodeList> type() {
-        return NodeList.class;
-    }
-
-    @Override
     public Optional<NodeList> parse(String key, YamlNode value, ConfigErrors configErrors) {
         if (!(value instanceof YamlNode.Sequence list)) {
             configErrors.add(key, "must be a list of {id, raft, api}, not " + value.description());
@@ -42,11 +37,6 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
     }
 
     @Override
-    public Optional<String> violation(NodeList value) {
-        return value.brokenRules().stream().findFirst();
-    }
-
-    @Override
     public String limits() {
         return "1 to " + NodeList.MAX + " nodes";
     }
@@ -59,7 +49,7 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
     private static Optional<ClusterNode> node(String key, YamlNode value, ConfigErrors configErrors) {
         return ListItemReader.of(key, value, "a node", "{id, raft, api}", FIELDS, configErrors)
                 .flatMap(fields -> {
-                    Optional<String> id = fields.required("id", ConfigKeys.NODE_ID_FORM);
+                    Optional<String> id = fields.required("id", ConfigKeys.NODE_ID_FORMAT);
                     Optional<HostPort> raft =
                             fields.required("raft", RAFT_ADDRESS).filter(a -> reachable(key, "raft", a, configErrors));
                     Optional<HostPort> api =
@@ -109,12 +99,6 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
 
         static String field(int index, String name) {
             return "cluster.nodes[" + index + "]." + name;
-        }
-
-        List<String> brokenRules() {
-            List<String> rules = new ArrayList<>();
-            check((key, why) -> rules.add(key + ": " + why));
-            return rules;
         }
 
         private static <V> void once(Map<V, String> seen, V value, String key, BiConsumer<String, String> broken) {

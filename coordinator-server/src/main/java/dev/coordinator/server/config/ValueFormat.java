@@ -13,13 +13,8 @@ import java.util.stream.Collectors;
 /** Format of a key's values: how they are written, and which are allowed. */
 interface ValueFormat<T> {
 
-    Class<T> type();
-
     /** Parses the value; empty if it is invalid, which is reported. */
     Optional<T> parse(String key, YamlNode value, ConfigErrors configErrors);
-
-    /** Error message if the value is not allowed. */
-    Optional<String> violation(T value);
 
     /** Description of the allowed values for the documentation: {@code 200ms to 30s}. */
     String limits();
@@ -32,14 +27,7 @@ interface ValueFormat<T> {
      *
      * @param what plural noun for the values in messages: {@code files}
      */
-    record ListFormat<T>(ValueFormat<T> item, String what, int least, int most) implements ValueFormat<List<T>> {
-
-        /** The cast is needed because the list's element type is erased at run time. */
-        @Override
-        @SuppressWarnings("unchecked")
-        public Class<List<T>> type() {
-            return (Class<List<T>>) (Class<?>) List.class;
-        }
+    record ListFormat<T>(ValueFormat<T> item, String what, int min, int max) implements ValueFormat<List<T>> {
 
         @Override
         public Optional<List<T>> parse(String key, YamlNode value, ConfigErrors configErrors) {
@@ -60,9 +48,8 @@ interface ValueFormat<T> {
             return configErrors.count() == before ? Optional.of(items) : Optional.empty();
         }
 
-        @Override
-        public Optional<String> violation(List<T> value) {
-            if (value.size() < least || value.size() > most) {
+        Optional<String> violation(List<T> value) {
+            if (value.size() < min || value.size() > max) {
                 return Optional.of("must list " + limits() + ", not " + value.size());
             }
             return value.stream().distinct().count() < value.size()
@@ -72,7 +59,7 @@ interface ValueFormat<T> {
 
         @Override
         public String limits() {
-            return least + " to " + most + " " + what;
+            return min + " to " + max + " " + what;
         }
 
         @Override
@@ -89,7 +76,6 @@ interface ValueFormat<T> {
      * @param cause explains why text cannot be parsed, if it is a common mistake
      */
     record ScalarFormat<T>(
-            Class<T> type,
             String wanted,
             Function<String, Optional<T>> parse,
             String limits,
@@ -99,13 +85,12 @@ interface ValueFormat<T> {
             implements ValueFormat<T> {
 
         ScalarFormat(
-                Class<T> type,
                 String wanted,
                 Function<String, Optional<T>> parse,
                 String limits,
                 Predicate<T> allowed,
                 Function<T, String> writing) {
-            this(type, wanted, parse, limits, allowed, writing, text -> Optional.empty());
+            this(wanted, parse, limits, allowed, writing, text -> Optional.empty());
         }
 
         @Override
@@ -125,8 +110,7 @@ interface ValueFormat<T> {
                     : "";
         }
 
-        @Override
-        public Optional<String> violation(T value) {
+        Optional<String> violation(T value) {
             return allowed.test(value) ? Optional.empty() : Optional.of("must be " + limits + ", not " + write(value));
         }
 
@@ -140,11 +124,6 @@ interface ValueFormat<T> {
     record TextOrListFormat<T>(ValueFormat<T> text) implements ValueFormat<T> {
 
         @Override
-        public Class<T> type() {
-            return text.type();
-        }
-
-        @Override
         public Optional<T> parse(String key, YamlNode value, ConfigErrors configErrors) {
             if (value instanceof YamlNode.Sequence list
                     && list.items().stream().allMatch(YamlNode.Scalar.class::isInstance)
@@ -156,11 +135,6 @@ interface ValueFormat<T> {
 
         private static String joined(List<YamlNode> items) {
             return items.stream().map(item -> ((YamlNode.Scalar) item).text()).collect(Collectors.joining(", "));
-        }
-
-        @Override
-        public Optional<String> violation(T value) {
-            return text.violation(value);
         }
 
         @Override

@@ -30,27 +30,21 @@ final class ValueFormats {
 
     private ValueFormats() {}
 
-    static ValueFormat<Duration> duration(Duration least, Duration most) {
-        return range(Duration.class, DURATION, DurationText::parse, least, most, DurationText::write);
+    static ValueFormat<Duration> duration(Duration min, Duration max) {
+        return range(DURATION, DurationText::parse, min, max, DurationText::write);
     }
 
     /** Size in bytes. */
-    static ValueFormat<Long> size(long least, long most) {
-        return range(Long.class, SIZE, SizeText::parse, least, most, SizeText::write);
+    static ValueFormat<Long> size(long min, long max) {
+        return range(SIZE, SizeText::parse, min, max, SizeText::write);
     }
 
-    static ValueFormat<Integer> count(int least, int most) {
-        return range(
-                Integer.class,
-                NUMBER + "from " + least + " to " + most,
-                ValueFormats::wholeNumber,
-                least,
-                most,
-                String::valueOf);
+    static ValueFormat<Integer> count(int min, int max) {
+        return range(NUMBER + "from " + min + " to " + max, ValueFormats::wholeNumber, min, max, String::valueOf);
     }
 
     static ValueFormat<Boolean> flag() {
-        return words(Boolean.class, "true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
+        return keywords("true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> Optional.of(true);
             case "false" -> Optional.of(false);
             default -> Optional.empty();
@@ -58,27 +52,21 @@ final class ValueFormats {
     }
 
     static <E extends Enum<E>> ValueFormat<E> choice(Class<E> type) {
-        String words =
-                Arrays.stream(type.getEnumConstants()).map(ValueFormats::word).collect(Collectors.joining(" or "));
-        return words(
-                type,
-                words,
+        String choices = Arrays.stream(type.getEnumConstants())
+                .map(ValueFormats::keyword)
+                .collect(Collectors.joining(" or "));
+        return keywords(
+                choices,
                 text -> Arrays.stream(type.getEnumConstants())
-                        .filter(each -> word(each).equalsIgnoreCase(text)
-                                || (word(each).equals("off") && isOff(text))
-                                || (word(each).equals("on") && text.equalsIgnoreCase("true")))
+                        .filter(each -> keyword(each).equalsIgnoreCase(text)
+                                || (keyword(each).equals("off") && isOff(text))
+                                || (keyword(each).equals("on") && text.equalsIgnoreCase("true")))
                         .findFirst());
     }
 
     static ValueFormat<HostPort> address() {
         return new ScalarFormat<>(
-                HostPort.class,
-                ADDRESS,
-                HostPort::parse,
-                "host:port",
-                any -> true,
-                HostPort::toString,
-                HostPort::mistake);
+                ADDRESS, HostPort::parse, "host:port", any -> true, HostPort::toString, HostPort::mistake);
     }
 
     /**
@@ -87,7 +75,6 @@ final class ValueFormats {
      */
     static ValueFormat<HostPort> raftAddress() {
         return new ScalarFormat<>(
-                HostPort.class,
                 ADDRESS,
                 HostPort::parse,
                 "host:port with a name or an IPv4 address",
@@ -97,10 +84,8 @@ final class ValueFormats {
     }
 
     /** Address, or {@code off}. */
-    @SuppressWarnings("unchecked")
     static ValueFormat<Optional<HostPort>> addressOrOff() {
         return new ScalarFormat<>(
-                (Class<Optional<HostPort>>) (Class<?>) Optional.class,
                 ADDRESS + ", or off",
                 ValueFormats::addressOrOff,
                 "host:port or off",
@@ -120,10 +105,8 @@ final class ValueFormats {
     }
 
     /** Host names, or {@code none}. */
-    @SuppressWarnings("unchecked")
     static ValueFormat<List<String>> hosts() {
         return new TextOrListFormat<>(new ScalarFormat<>(
-                (Class<List<String>>) (Class<?>) List.class,
                 "host names without ports, separated by commas, or none",
                 HostNameList::parse,
                 "names or none",
@@ -137,7 +120,6 @@ final class ValueFormats {
         Pattern shape = Pattern.compile(
                 "(?=.{1,100}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*");
         return new ScalarFormat<>(
-                String.class,
                 wanted,
                 text -> Optional.of(text.toLowerCase(Locale.ROOT)),
                 wanted,
@@ -146,31 +128,23 @@ final class ValueFormats {
     }
 
     /** @param characters content of the brackets in a regular expression */
-    static ValueFormat<String> id(String characters) {
+    static ScalarFormat<String> id(String characters) {
         String wanted = "1 to 64 characters of [" + characters + "]";
         Pattern shape = Pattern.compile("[" + characters + "]{1,64}");
         return new ScalarFormat<>(
-                String.class,
-                wanted,
-                Optional::of,
-                wanted,
-                id -> shape.matcher(id).matches(),
-                QuotedText::of);
+                wanted, Optional::of, wanted, id -> shape.matcher(id).matches(), QuotedText::of);
     }
 
     static ValueFormat<Path> directory() {
-        return place("a directory");
+        return path("a directory");
     }
 
     static ValueFormat<Path> file() {
-        return place("a file");
+        return path("a file");
     }
 
-    /** The cast is needed because the set's element type is erased at run time. */
-    @SuppressWarnings("unchecked")
     static ValueFormat<Set<PosixFilePermission>> fileMode() {
         return new ScalarFormat<>(
-                (Class<Set<PosixFilePermission>>) (Class<?>) Set.class,
                 "three octal digits such as 660",
                 FileMode::parse,
                 "three octal digits",
@@ -179,33 +153,22 @@ final class ValueFormats {
                 FileMode::mistake);
     }
 
-    private static ValueFormat<Path> place(String kind) {
-        return new ScalarFormat<>(
-                Path.class, kind, PathText::parse, kind, any -> true, Path::toString, PathText::mistake);
+    private static ValueFormat<Path> path(String kind) {
+        return new ScalarFormat<>(kind, PathText::parse, kind, any -> true, Path::toString, PathText::mistake);
     }
 
     private static <T extends Comparable<T>> ValueFormat<T> range(
-            Class<T> type,
-            String wanted,
-            Function<String, Optional<T>> parse,
-            T least,
-            T most,
-            Function<T, String> writing) {
-        String limits = "from " + writing.apply(least) + " to " + writing.apply(most);
+            String wanted, Function<String, Optional<T>> parse, T min, T max, Function<T, String> writing) {
+        String limits = "from " + writing.apply(min) + " to " + writing.apply(max);
         return new ScalarFormat<>(
-                type,
-                wanted,
-                parse,
-                limits,
-                value -> value.compareTo(least) >= 0 && value.compareTo(most) <= 0,
-                writing);
+                wanted, parse, limits, value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0, writing);
     }
 
-    private static <T> ValueFormat<T> words(Class<T> type, String words, Function<String, Optional<T>> parse) {
-        return new ScalarFormat<>(type, words, parse, words, any -> true, ValueFormats::word);
+    private static <T> ValueFormat<T> keywords(String choices, Function<String, Optional<T>> parse) {
+        return new ScalarFormat<>(choices, parse, choices, any -> true, ValueFormats::keyword);
     }
 
-    private static String word(Object value) {
+    private static String keyword(Object value) {
         return value.toString().toLowerCase(Locale.ROOT);
     }
 
@@ -226,11 +189,6 @@ final class ValueFormats {
         static final String PLACEHOLDER = "REPLACE-ME";
 
         @Override
-        public Class<String> type() {
-            return id.type();
-        }
-
-        @Override
         public Optional<String> parse(String key, YamlNode value, ConfigErrors configErrors) {
             Optional<String> read = id.parse(key, value, configErrors);
             Optional<String> refusal = read.flatMap(this::violation);
@@ -238,13 +196,12 @@ final class ValueFormats {
             return refusal.isPresent() ? Optional.empty() : read;
         }
 
-        @Override
-        public Optional<String> violation(String value) {
+        Optional<String> violation(String value) {
             return value.equals(PLACEHOLDER)
                     ? Optional.of(
                             "is still the placeholder of the example; run `coordinator-server new-cluster-id` once,"
                                     + " and set the id that it prints on every node")
-                    : id.violation(value);
+                    : Optional.empty();
         }
 
         @Override
@@ -304,7 +261,7 @@ final class ValueFormats {
         private FileMode() {}
 
         static Optional<Set<PosixFilePermission>> parse(String text) {
-            boolean isMode = OCTAL.matcher(text).matches() && (text.startsWith("0") || isSensible(text));
+            boolean isMode = OCTAL.matcher(text).matches() && (text.startsWith("0") || isPlausible(text));
             return isMode
                     ? Optional.of(PosixFilePermissions.fromString(text.substring(text.length() - 3)
                             .chars()
@@ -316,7 +273,7 @@ final class ValueFormats {
         /** Explains why {@code text} is not a mode, if it is a common mistake. */
         static Optional<String> mistake(String text) {
             String octal = DECIMAL.matcher(text).matches() ? Integer.toOctalString(Integer.parseInt(text)) : "";
-            if (octal.length() == 3 && isSensible(octal)) {
+            if (octal.length() == 3 && isPlausible(octal)) {
                 return Optional.of("this is 0" + octal + " converted to decimal, as some YAML tools do; write \"0"
                         + octal + "\" in quotes");
             }
@@ -327,7 +284,7 @@ final class ValueFormats {
                     : Optional.empty();
         }
 
-        private static boolean isSensible(String mode) {
+        private static boolean isPlausible(String mode) {
             int owner = mode.charAt(0) - '0';
             int group = mode.charAt(1) - '0';
             int others = mode.charAt(2) - '0';

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Format of {@code webhooks}: a list of receivers. */
-final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookList> {
+final class WebhookListFormat implements ValueFormat<List<WebhookSettings>> {
 
     private static final String SHOWN = "{name, url, secret_files, …}";
     static final List<String> FIELDS = List.of(
@@ -38,17 +38,13 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
 
     private static final ValueFormat<String> NAME = ValueFormats.id("A-Za-z0-9_-");
     private static final ValueFormat<URI> URL = new UrlFormat();
+    private static final int MAX_WEBHOOKS = 16;
     private static final int MAX_PATTERN = 256;
     private static final String POOL_NAMES =
             "pool names separated by commas, with * for any characters, at most " + MAX_PATTERN + " characters";
     private static final Pattern POOL_NAME = Pattern.compile("[A-Za-z0-9._:/*-]+");
     private static final ValueFormat<String> POOLS = new TextOrListFormat<>(new ScalarFormat<>(
-            String.class,
-            POOL_NAMES,
-            WebhookListFormat::pools,
-            POOL_NAMES,
-            text -> text.length() <= MAX_PATTERN,
-            QuotedText::of));
+            POOL_NAMES, WebhookListFormat::pools, POOL_NAMES, text -> text.length() <= MAX_PATTERN, QuotedText::of));
     private static final ValueFormat<List<ChangeKind>> EVENTS =
             new ListFormat<>(ValueFormats.choice(ChangeKind.class), "events", 1, ChangeKind.values().length);
     private static final ValueFormat<List<Path>> SECRETS = new ListFormat<>(ValueFormats.file(), "files", 1, 4);
@@ -59,12 +55,7 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
     private static final ValueFormat<Integer> IN_FLIGHT = ValueFormats.count(1, 64);
 
     @Override
-    public Class<WebhookList> type() {
-        return WebhookList.class;
-    }
-
-    @Override
-    public Optional<WebhookList> parse(String key, YamlNode value, ConfigErrors configErrors) {
+    public Optional<List<WebhookSettings>> parse(String key, YamlNode value, ConfigErrors configErrors) {
         if (!(value instanceof YamlNode.Sequence list)) {
             configErrors.add(key, "must be a list of " + SHOWN + ", not " + value.description());
             return Optional.empty();
@@ -82,25 +73,20 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
                             path + ".name", "is already used by " + first + "; each name must be unique"));
             read.ifPresent(webhooks::add);
         }
-        WebhookList all = new WebhookList(webhooks);
-        violation(all).ifPresent(why -> configErrors.add(key, why));
-        return configErrors.count() == before ? Optional.of(all) : Optional.empty();
-    }
-
-    @Override
-    public Optional<String> violation(WebhookList value) {
-        int count = value.webhooks().size();
-        return count > WebhookList.MAX ? Optional.of("must list " + limits() + ", not " + count) : Optional.empty();
+        if (webhooks.size() > MAX_WEBHOOKS) {
+            configErrors.add(key, "must list " + limits() + ", not " + webhooks.size());
+        }
+        return configErrors.count() == before ? Optional.of(List.copyOf(webhooks)) : Optional.empty();
     }
 
     @Override
     public String limits() {
-        return "at most " + WebhookList.MAX + " webhooks";
+        return "at most " + MAX_WEBHOOKS + " webhooks";
     }
 
     @Override
-    public String write(WebhookList value) {
-        return value.webhooks().isEmpty() ? "none" : value.webhooks().toString();
+    public String write(List<WebhookSettings> value) {
+        return value.isEmpty() ? "none" : value.toString();
     }
 
     private static Optional<WebhookSettings> webhook(ListItemReader fields) {
@@ -157,11 +143,6 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
         private static final int MAX_CHARACTERS = 2048;
 
         @Override
-        public Class<URI> type() {
-            return URI.class;
-        }
-
-        @Override
         public Optional<URI> parse(String key, YamlNode value, ConfigErrors configErrors) {
             Optional<URI> url = value instanceof YamlNode.Scalar scalar ? parsed(scalar.text()) : Optional.empty();
             Optional<String> why = url.isEmpty() ? Optional.of("must be " + limits()) : violation(url.get());
@@ -169,8 +150,7 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
             return why.isPresent() ? Optional.empty() : url;
         }
 
-        @Override
-        public Optional<String> violation(URI value) {
+        Optional<String> violation(URI value) {
             if (value.getRawUserInfo() != null) {
                 return Optional.of("must not contain a user or a password; the signature authenticates the sender");
             }
@@ -214,18 +194,6 @@ final class WebhookListFormat implements ValueFormat<WebhookListFormat.WebhookLi
             } catch (URISyntaxException e) {
                 return Optional.empty();
             }
-        }
-    }
-
-    /** Webhooks in the order of the file. */
-    record WebhookList(List<WebhookSettings> webhooks) {
-
-        static final WebhookList NONE = new WebhookList(List.of());
-
-        static final int MAX = 16;
-
-        WebhookList {
-            webhooks = List.copyOf(webhooks);
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.NodeConfiguration.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,13 +104,9 @@ final class ClusterRulesTest {
     }
 
     @Test
-    void recordsRejectWhatTheFileValidationRejects() {
+    void nodeFromOptionsIsValidatedLikeOneInTheFile() {
         ClusterNode node = new ClusterNode("a", new HostPort("localhost", 1), new HostPort("localhost", 2));
 
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new ClusterSettings("c1", List.of()))
-                .withMessage("cluster.nodes: must list 1 to 9 nodes, not 0");
-        assertThatIllegalArgumentException().isThrownBy(() -> new ClusterSettings("c 1", List.of(node)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new ClusterNode("a b", node.raft(), node.api()))
                 .withMessage("cluster.nodes: id must be 1 to 64 characters of [A-Za-z0-9._-], not \"a b\"");

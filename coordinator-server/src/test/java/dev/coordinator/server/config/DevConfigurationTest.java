@@ -41,11 +41,21 @@ final class DevConfigurationTest {
     }
 
     @Test
+    void devRejectsAPortThatIsUsedTwice() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 1, 2, 1, "c1"))
+                .withMessageContaining("raft.listen: must differ from api.listen, which is also 127.0.0.1:1");
+    }
+
+    @Test
     void newClusterIdIsValidAndRandom() {
         Random random = new Random(7);
         String first = ConfigurationLoader.newClusterId(random);
 
         assertThat(first).matches("[0-9a-f]{32}").isNotEqualTo(ConfigurationLoader.newClusterId(random));
-        assertThat(ConfigKeys.CLUSTER_ID.check(first)).isEqualTo(first);
+        assertThat(ConfigKeys.CLUSTER_ID
+                        .valueFormat()
+                        .parse("cluster.id", new YamlParser.YamlNode.Scalar(first, "test"), new ConfigErrors("test")))
+                .hasValue(first);
     }
 }

@@ -1,9 +1,7 @@
 package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.coordinator.server.config.NodeConfiguration.ApiSettings;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,34 +164,6 @@ final class ListeningTest {
                 .containsExactly("--set: api.unix.mode: must be three octal digits such as 660, not \"8\"");
         assertThat(file("").errors("api.unix.path=/run/a.sock", "http.unix.path=/run/./a.sock"))
                 .containsExactly("--set: http.unix.path: must differ from api.unix.path, which is also /run/a.sock");
-    }
-
-    @Test
-    void configurationRecordRejectsAnExposedAddress() throws Exception {
-        NodeConfiguration read = file("").load();
-        ApiSettings exposed = new ApiSettings(
-                new HostPort("10.0.0.1", 1),
-                read.api().tls(),
-                read.api().unix(),
-                read.api().access(),
-                true,
-                read.api().limits());
-
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new NodeConfiguration(
-                        read.node(),
-                        read.cluster(),
-                        exposed,
-                        read.http(),
-                        read.dns(),
-                        read.metrics(),
-                        read.webhooks(),
-                        read.raft(),
-                        read.queue(),
-                        read.log(),
-                        read.shutdown(),
-                        false))
-                .withMessage("api.listen: 10.0.0.1:1" + API_EXPOSED);
     }
 
     private static String exposed(String keys) {
