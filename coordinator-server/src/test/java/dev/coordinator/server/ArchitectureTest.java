@@ -38,7 +38,7 @@ final class ArchitectureTest {
     /** Packages of the server that each of them may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             entry("lease", Set.of()),
-            entry("cluster", Set.of()),
+            entry("cluster", Set.of("lease")),
             entry("outbox", Set.of("lease")),
             entry("signing", Set.of("lease", "cluster")),
             entry("replication", Set.of("lease", "cluster", "outbox", "signing")),
@@ -61,10 +61,10 @@ final class ArchitectureTest {
                             "tls",
                             "auth",
                             "signing")),
-            entry("dns", Set.of("lease", "replication", "auth", "config")),
-            entry("config", Set.of("lease")),
+            entry("dns", Set.of("lease", "cluster", "replication", "auth", "config")),
+            entry("config", Set.of("lease", "cluster")),
             entry("auth", Set.of("config")),
-            entry("tls", Set.of("config")),
+            entry("tls", Set.of("config", "cluster")),
             entry("node", allPackages()));
 
     /** Libraries and generated code that only one package of the server may use. */

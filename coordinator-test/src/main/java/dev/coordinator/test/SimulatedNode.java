@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
 import dev.coordinator.client.internal.Network.Responses;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.ClusterTime;
@@ -17,6 +16,7 @@ import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -114,7 +114,7 @@ final class SimulatedNode {
     }
 
     CommandResult operate(PoolName pool, Operation operation) {
-        return decide(new Command.Operate(pool, operation, new Actor("test", "")));
+        return decide(new Command.Operate(pool, operation, new Requester("test", "")));
     }
 
     CommandResult decide(Command command) {

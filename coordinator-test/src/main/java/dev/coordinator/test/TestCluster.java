@@ -1,7 +1,6 @@
 package dev.coordinator.test;
 
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.CommandResult;
@@ -10,6 +9,7 @@ import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.server.lease.Requester;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -211,7 +211,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
                         none.drainTimeoutMillis(),
                         none.failback(),
                         none.holdDownMillis()),
-                Actor.NONE));
+                Requester.NONE));
         if (result instanceof CommandResult.Rejected rejected) {
             throw new IllegalArgumentException("the cluster rejects these settings: " + describe(rejected));
         }

@@ -67,7 +67,7 @@ public record GatewaySettings(
     }
 
     /**
-     * TCP address of a listener.
+     * TCP address of a listener. Unlike an address to connect to, it may lack the host or the port.
      *
      * @param host address or name of the interface; empty: all interfaces
      * @param port 0: any free port

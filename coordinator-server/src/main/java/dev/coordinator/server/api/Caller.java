@@ -9,7 +9,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
-import dev.coordinator.server.lease.Actor;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import io.grpc.Attributes;
@@ -101,9 +101,9 @@ final class Caller {
         }
         String known = principal() + " from " + origin.address();
         String full = requestedBy.isEmpty() ? known : known + " for " + requestedBy;
-        return full.codePointCount(0, full.length()) <= Actor.MAX_CHARACTERS
+        return full.codePointCount(0, full.length()) <= Requester.MAX_CHARACTERS
                 ? full
-                : full.substring(0, full.offsetByCodePoints(0, Actor.MAX_CHARACTERS - 1)) + "…";
+                : full.substring(0, full.offsetByCodePoints(0, Requester.MAX_CHARACTERS - 1)) + "…";
     }
 
     /**
@@ -198,12 +198,12 @@ final class Caller {
 
         void validate(FieldViolations violations) {
             violations.requireText("requested_by", requestedBy, MAX_CHARACTERS_OF_NAME);
-            violations.requireText("comment", comment, Actor.MAX_CHARACTERS);
+            violations.requireText("comment", comment, Requester.MAX_CHARACTERS);
         }
 
         /** Returns the requester to be stored. Must be called on the thread that starts the call. */
-        Actor toRequester() {
-            return new Actor(Caller.current().auditName(requestedBy), comment);
+        Requester toRequester() {
+            return new Requester(Caller.current().auditName(requestedBy), comment);
         }
     }
 }

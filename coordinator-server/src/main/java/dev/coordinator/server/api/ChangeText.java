@@ -1,11 +1,11 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.server.config.DurationText;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.InstanceId;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.v1.Severity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,7 +26,7 @@ final class ChangeText {
         String details = Stream.of(cause(change), gap(change))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        String attribution = attribution(change.trigger().actor());
+        String attribution = attribution(change.trigger().requester());
         String before = attribution.isEmpty() ? "" : details.isEmpty() ? " " : "; ";
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
     }
@@ -138,10 +138,10 @@ final class ChangeText {
     }
 
     /** Without an operator, the comment is the reason that the instance reported. */
-    static String attribution(Actor actor) {
-        if (actor.name().isEmpty()) {
-            return actor.comment().isEmpty() ? "" : "reported reason: " + actor.comment();
+    static String attribution(Requester requester) {
+        if (requester.name().isEmpty()) {
+            return requester.comment().isEmpty() ? "" : "reported reason: " + requester.comment();
         }
-        return "by " + actor.name() + (actor.comment().isEmpty() ? "" : ": " + actor.comment());
+        return "by " + requester.name() + (requester.comment().isEmpty() ? "" : ": " + requester.comment());
     }
 }

@@ -8,11 +8,10 @@ import dev.coordinator.server.api.Caller.RequestedBy;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.NodeHealth.NodeDrain;
 import dev.coordinator.server.api.StateAccess.SigningContext;
-import dev.coordinator.server.cluster.NodeAddress;
-import dev.coordinator.server.cluster.NodeChange.Requester;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.Actor;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
@@ -230,6 +229,8 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
                 responder.fail(errors.rejected(rejected));
             } else if (membershipResult instanceof MembershipResult.Failed failed) {
                 responder.fail(errors.toError(failed.commandFailure(), ReplicationErrors.RetryAdvice.SAME_REQUEST));
+            } else {
+                throw new IllegalStateException("unknown case: " + membershipResult);
             }
         };
     }
@@ -264,7 +265,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
          *
          * @param requester for the record
          */
-        record NodeLocation(NodeId node, NodeAddress api, NodeAddress raft, Requester requester) {}
+        record NodeLocation(NodeId node, HostPort api, HostPort raft, Requester requester) {}
 
         /** Node without addresses. */
         record NodeReference(NodeId node, Requester requester) {}
@@ -284,7 +285,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
             validateAddress("raft_address", raft, true, violations);
             RequestedBy.of(request).validate(violations);
             return violations.validated(() -> new NodeLocation(
-                    new NodeId(node), NodeAddress.parse(api), NodeAddress.parse(raft), requester(request)));
+                    new NodeId(node), HostPort.parseVerbatim(api), HostPort.parseVerbatim(raft), requester(request)));
         }
 
         /** @param field name of the field with the node's id */
@@ -296,8 +297,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
         }
 
         private static Requester requester(Message request) {
-            Actor actor = RequestedBy.of(request).toRequester();
-            return new Requester(actor.name(), actor.comment());
+            return RequestedBy.of(request).toRequester();
         }
 
         private static void validateNode(String field, String node, FieldViolations violations) {
@@ -310,10 +310,10 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
 
         private static void validateAddress(String field, String text, boolean ofRaft, FieldViolations violations) {
             try {
-                String host = NodeAddress.parse(text).host();
-                boolean everywhere = host.equals("0.0.0.0") || host.equals("::");
-                violations.require(!everywhere, field, ADDRESS, text);
-                violations.require(!ofRaft || host.indexOf(':') < 0, field, ADDRESS + ", no IPv6 address", text);
+                HostPort address = HostPort.parseVerbatim(text);
+                violations.require(!address.isWildcard(), field, ADDRESS, text);
+                violations.require(
+                        !ofRaft || address.host().indexOf(':') < 0, field, ADDRESS + ", no IPv6 address", text);
             } catch (IllegalArgumentException misshapen) {
                 violations.add(field, ADDRESS, text);
             }

@@ -228,6 +228,8 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                         responder.send(() -> toResponse(logIndex, settings));
                     } else if (foreseen instanceof CommandResult.Rejected rejected) {
                         responder.fail(ApiErrors.rejected(rejected));
+                    } else {
+                        responder.fail(ApiErrors.internalError());
                     }
                 });
     }

@@ -224,13 +224,13 @@ final class PoolFindings {
                 ? "ends in " + DurationText.atMost(suspension.remainingMillis().getAsLong())
                 : "without an end time";
         return until + ", since " + ChangeText.time(suspension.sinceWallMillis()) + ", "
-                + ChangeText.attribution(suspension.actor());
+                + ChangeText.attribution(suspension.requester());
     }
 
     private static String describe(ScheduledSwitchoverView scheduled) {
         return "a switchover" + scheduled.to().map(to -> " to " + to).orElse("") + " is scheduled for "
                 + ChangeText.time(scheduled.atWallMillis()) + ", in " + DurationText.atMost(scheduled.remainingMillis())
-                + ", " + ChangeText.attribution(scheduled.actor());
+                + ", " + ChangeText.attribution(scheduled.requester());
     }
 
     private void checkSettings() {

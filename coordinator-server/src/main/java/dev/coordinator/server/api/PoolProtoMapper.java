@@ -75,8 +75,8 @@ final class PoolProtoMapper {
 
     private static dev.coordinator.v1.Suspension suspension(SuspensionView view) {
         dev.coordinator.v1.Suspension.Builder message = dev.coordinator.v1.Suspension.newBuilder()
-                .setActor(view.actor().name())
-                .setComment(view.actor().comment())
+                .setActor(view.requester().name())
+                .setComment(view.requester().comment())
                 .setSince(timestamp(view.sinceWallMillis()));
         view.remainingMillis().ifPresent(millis -> message.setRemainingMs(Math.max(0, millis)));
         return message.build();
@@ -87,8 +87,8 @@ final class PoolProtoMapper {
                 .setTo(view.to().map(InstanceId::value).orElse(""))
                 .setAt(timestamp(view.atWallMillis()))
                 .setRemainingMs(Math.max(0, view.remainingMillis()))
-                .setActor(view.actor().name())
-                .setComment(view.actor().comment())
+                .setActor(view.requester().name())
+                .setComment(view.requester().comment())
                 .setSince(timestamp(view.sinceWallMillis()))
                 .build();
     }
@@ -116,8 +116,8 @@ final class PoolProtoMapper {
 
     private static dev.coordinator.v1.Eviction eviction(Eviction eviction) {
         return dev.coordinator.v1.Eviction.newBuilder()
-                .setActor(eviction.actor().name())
-                .setComment(eviction.actor().comment())
+                .setActor(eviction.requester().name())
+                .setComment(eviction.requester().comment())
                 .setTime(timestamp(eviction.wallMillis()))
                 .build();
     }
@@ -202,8 +202,8 @@ final class PoolProtoMapper {
                 .setLogIndex(logIndex)
                 .setVacantForMs(change.vacantForMillis())
                 .setPreviousSilentForMs(change.previousSilentForMillis())
-                .setActor(change.trigger().actor().name())
-                .setComment(change.trigger().actor().comment())
+                .setActor(change.trigger().requester().name())
+                .setComment(change.trigger().requester().comment())
                 .setMissedCheckIns(change.trigger().missedCheckIns())
                 .setText(ChangeText.of(change))
                 .setSeverity(ChangeText.severity(change.kind()));

@@ -158,8 +158,10 @@ final class WatchManager {
             if (message instanceof WatchMessage.Changed changed) {
                 return caller.mayRead(changed.change().pool().value());
             }
-            return !(message instanceof WatchMessage.Present present)
-                    || caller.mayRead(present.pool().name().value());
+            if (message instanceof WatchMessage.Present present) {
+                return caller.mayRead(present.pool().name().value());
+            }
+            return message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync;
         }
 
         private static WatchResponse response(WatchCursor cursor, WatchMessage message) {
@@ -171,9 +173,13 @@ final class WatchManager {
             if (message instanceof WatchMessage.Present present) {
                 return response.setPool(PoolProtoMapper.pool(present.pool())).build();
             }
-            return message instanceof WatchMessage.Synced
-                    ? response.setSynced(Synced.getDefaultInstance()).build()
-                    : response.setResync(Resync.getDefaultInstance()).build();
+            if (message instanceof WatchMessage.Synced) {
+                return response.setSynced(Synced.getDefaultInstance()).build();
+            }
+            if (message instanceof WatchMessage.Resync) {
+                return response.setResync(Resync.getDefaultInstance()).build();
+            }
+            throw new IllegalStateException("unknown case: " + message);
         }
 
         @Override
@@ -196,8 +202,10 @@ final class WatchManager {
             if (filter instanceof WatchFilter.OnePool one) {
                 return machine -> machine.view(one.pool()).stream().toList();
             }
-            String prefix = filter instanceof WatchFilter.Prefix starts ? starts.prefix() : "";
-            return machine -> machine.list(prefix, after, max);
+            if (filter instanceof WatchFilter.Prefix all) {
+                return machine -> machine.list(all.prefix(), after, max);
+            }
+            throw new IllegalStateException("unknown case: " + filter);
         }
 
         @Override

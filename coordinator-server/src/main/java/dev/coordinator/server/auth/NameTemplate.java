@@ -92,6 +92,8 @@ final class NameTemplate {
                     return Optional.empty();
                 }
                 part.append(value.get());
+            } else {
+                throw new IllegalStateException("unknown case: " + piece);
             }
         }
         parts.add(part.toString());

@@ -7,17 +7,17 @@ package dev.coordinator.server.cluster;
  * @param api address for clients
  * @param raft address for the other nodes
  */
-public record ClusterMember(NodeId id, StorageId storageId, NodeAddress api, NodeAddress raft, MemberState withState) {
+public record ClusterMember(NodeId id, StorageId storageId, HostPort api, HostPort raft, MemberState withState) {
 
     public ClusterMember withState(MemberState other) {
         return new ClusterMember(id, storageId, api, raft, other);
     }
 
-    public boolean isAt(NodeAddress otherApi, NodeAddress otherRaft) {
+    public boolean isAt(HostPort otherApi, HostPort otherRaft) {
         return api.equals(otherApi) && raft.equals(otherRaft);
     }
 
-    public ClusterMember withAddresses(NodeAddress newApi, NodeAddress newRaft) {
+    public ClusterMember withAddresses(HostPort newApi, HostPort newRaft) {
         return new ClusterMember(id, storageId, newApi, newRaft, withState);
     }
 

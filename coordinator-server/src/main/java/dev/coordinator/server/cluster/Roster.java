@@ -37,8 +37,8 @@ public record Roster(long version, SortedMap<NodeId, ClusterMember> members) {
         require(
                 members.size() <= MAX_MEMBERS,
                 "a cluster has at most " + MAX_MEMBERS + " nodes, not " + members.size());
-        Set<NodeAddress> raft = new HashSet<>();
-        Set<NodeAddress> api = new HashSet<>();
+        Set<HostPort> raft = new HashSet<>();
+        Set<HostPort> api = new HashSet<>();
         members.values().forEach(clusterMember -> {
             require(raft.add(clusterMember.raft()), "two nodes share the raft address " + clusterMember.raft());
             require(api.add(clusterMember.api()), "two nodes share the api address " + clusterMember.api());

@@ -4,7 +4,7 @@
  * <p>Contains only values. The roster is replicated next to the state of the pools, which do not depend on nodes. It is
  * the target that operators request; the voters themselves are part of the configuration of the Raft library.
  *
- * <p><b>May import</b> no other package of the server.
+ * <p><b>May import</b> {@code lease}.
  *
  * <p><b>Invariants</b>
  * <ul>

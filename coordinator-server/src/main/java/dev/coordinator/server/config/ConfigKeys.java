@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeConfiguration.LogFormat;
 import dev.coordinator.server.config.NodeConfiguration.LogLevel;

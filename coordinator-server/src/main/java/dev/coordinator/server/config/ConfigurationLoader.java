@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.config.NodeListFormat.NodeList;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;

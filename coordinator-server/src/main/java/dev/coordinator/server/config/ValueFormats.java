@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.QuotedText;
 import dev.coordinator.server.config.ValueFormat.ScalarFormat;
 import dev.coordinator.server.config.ValueFormat.TextOrListFormat;

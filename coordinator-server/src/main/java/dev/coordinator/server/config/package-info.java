@@ -5,7 +5,7 @@
  * <p>An unknown key is an error with its line. All errors are reported, not only the first. That is why our own code
  * maps the parsed YAML to records: Jackson stops at the first error, and SmallRye Config doesn't know the lines.
  *
- * <p><b>May import</b> {@code lease}.
+ * <p><b>May import</b> {@code cluster} and {@code lease}.
  */
 @NullMarked
 package dev.coordinator.server.config;

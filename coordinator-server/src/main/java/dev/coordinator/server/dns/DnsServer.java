@@ -12,7 +12,7 @@ import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
-import dev.coordinator.server.config.HostPort;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.Found;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.config.HostPort;
+import dev.coordinator.server.cluster.HostPort;
 import io.netty.util.NetUtil;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -55,10 +55,10 @@ public sealed interface Command {
     record Barrier() implements Command {}
 
     /** Changes the settings of a pool. Creates the pool if it does not exist. */
-    record SetPoolSettings(PoolName pool, SettingsOverrides overrides, Actor actor) implements Command {}
+    record SetPoolSettings(PoolName pool, SettingsOverrides overrides, Requester requester) implements Command {}
 
     /** Runs an operation on an existing pool. */
-    record Operate(PoolName pool, Operation operation, Actor actor) implements Command {}
+    record Operate(PoolName pool, Operation operation, Requester requester) implements Command {}
 
     /** Switches to newer rules for applying the log. No effect if these or later rules are already in use. */
     record RaiseRules(RulesVersion to) implements Command {}

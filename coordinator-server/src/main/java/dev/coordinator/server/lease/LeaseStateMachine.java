@@ -340,7 +340,7 @@ public final class LeaseStateMachine {
                 return CommandResult.Rejected.unknownPool(operate.pool());
             }
             CommandResult commandResult =
-                    new OperationProcessor(context, known.get(), operate.actor()).process(operate.operation());
+                    new OperationProcessor(context, known.get(), operate.requester()).process(operate.operation());
             pools.reschedule(context, known.get());
             return commandResult;
         }

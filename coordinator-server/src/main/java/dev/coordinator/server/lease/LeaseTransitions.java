@@ -166,7 +166,7 @@ final class LeaseTransitions {
                 .isEmpty()) {
             callOff(draining, Trigger.of(ChangeCause.TARGET_LOST));
         } else if (draining.cause() == DrainCause.FAILBACK && pool.pause().isPresent()) {
-            callOff(draining, Trigger.requestedBy(pool.pause().get().actor(), ChangeCause.PAUSED));
+            callOff(draining, Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED));
         }
     }
 
@@ -203,10 +203,10 @@ final class LeaseTransitions {
         }
         Instance instance = known.get();
         if (instance.eviction().isPresent()) {
-            return Trigger.requestedBy(instance.eviction().get().actor(), ChangeCause.EVICTED);
+            return Trigger.requestedBy(instance.eviction().get().requester(), ChangeCause.EVICTED);
         }
         if (instance.cordon().isPresent()) {
-            return Trigger.requestedBy(instance.cordon().get().actor(), ChangeCause.CORDONED);
+            return Trigger.requestedBy(instance.cordon().get().requester(), ChangeCause.CORDONED);
         }
         if (!instance.attributes().electable()) {
             return Trigger.withComment(
@@ -214,7 +214,7 @@ final class LeaseTransitions {
         }
         return ranking().mayBecomePrimary(instance) || pool.pause().isEmpty()
                 ? Trigger.of(ChangeCause.NO_SHOW)
-                : Trigger.requestedBy(pool.pause().get().actor(), ChangeCause.PAUSED);
+                : Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED);
     }
 
     /** Designates the best fresh candidate of a vacant pool, if there is any. */
@@ -342,7 +342,7 @@ final class LeaseTransitions {
                 Optional.of(leaseGrant.primary()),
                 leaseGrant.epoch().number());
         if (dropsSwitchover) {
-            Trigger why = Trigger.requestedBy(draining.trigger().actor(), trigger.cause());
+            Trigger why = Trigger.requestedBy(draining.trigger().requester(), trigger.cause());
             pool.recordChange(context, ChangeKind.SWITCHOVER_DROPPED, why, Optional.empty(), draining.successor(), 0);
         }
         return draining.held();

@@ -18,13 +18,13 @@ final class OperationProcessor {
 
     private final ApplyContext context;
     private final Pool pool;
-    private final Actor actor;
+    private final Requester requester;
     private final LeaseTransitions transitions;
 
-    OperationProcessor(ApplyContext context, Pool pool, Actor actor) {
+    OperationProcessor(ApplyContext context, Pool pool, Requester requester) {
         this.context = context;
         this.pool = pool;
-        this.actor = actor;
+        this.requester = requester;
         this.transitions = new LeaseTransitions(context, pool);
     }
 
@@ -61,7 +61,7 @@ final class OperationProcessor {
             return schedule(schedule);
         }
         if (operation instanceof Operation.Unschedule) {
-            new SwitchoverSchedule(context, pool).cancel(actor);
+            new SwitchoverSchedule(context, pool).cancel(requester);
             return accepted();
         }
         if (operation instanceof Operation.Evict evict) {
@@ -92,7 +92,8 @@ final class OperationProcessor {
         if (successor.isEmpty()) {
             return noSuccessor();
         }
-        transitions.drain(held, DrainCause.SWITCHOVER, Trigger.requestedBy(actor, ChangeCause.SWITCHOVER), successor);
+        transitions.drain(
+                held, DrainCause.SWITCHOVER, Trigger.requestedBy(requester, ChangeCause.SWITCHOVER), successor);
         return accepted();
     }
 
@@ -102,7 +103,7 @@ final class OperationProcessor {
         return unknown.isPresent()
                 ? unknownInstance("to", unknown.get())
                 : new SwitchoverSchedule(context, pool)
-                        .schedule(schedule, actor)
+                        .schedule(schedule, requester)
                         .orElseGet(this::accepted);
     }
 
@@ -120,7 +121,7 @@ final class OperationProcessor {
             transitions.drain(new LeaseState.Draining(
                     draining.held(),
                     cause,
-                    Trigger.requestedBy(actor, ChangeCause.SWITCHOVER),
+                    Trigger.requestedBy(requester, ChangeCause.SWITCHOVER),
                     successor,
                     draining.callOffAt()));
         }
@@ -153,7 +154,7 @@ final class OperationProcessor {
             return noSuccessor();
         }
         Trigger trigger =
-                Trigger.requestedBy(actor, failover.unsafeNow() ? ChangeCause.UNSAFE_NOW : ChangeCause.FAILOVER);
+                Trigger.requestedBy(requester, failover.unsafeNow() ? ChangeCause.UNSAFE_NOW : ChangeCause.FAILOVER);
         Optional<LeaseState.Held> held = pool.held();
         if (isDesignatedByOperator(successor)) {
             return accepted();
@@ -217,7 +218,7 @@ final class OperationProcessor {
                         "a pool whose primary is eligible",
                         draining.held().grant().primary().value());
             }
-            transitions.callOff(draining, Trigger.requestedBy(actor, ChangeCause.REQUESTED));
+            transitions.callOff(draining, Trigger.requestedBy(requester, ChangeCause.REQUESTED));
         }
         return accepted();
     }
@@ -240,7 +241,7 @@ final class OperationProcessor {
         if (outOfRange.isPresent()) {
             return outOfRange.get();
         }
-        pool.setPause(Optional.of(new Suspension(expiry(pause.forMillis()), context.wallMillis(), actor)));
+        pool.setPause(Optional.of(new Suspension(expiry(pause.forMillis()), context.wallMillis(), requester)));
         recordPoolChange(ChangeKind.PAUSED);
         transitions.revalidate();
         return new CommandResult.OperationAccepted(holder(), Optional.empty(), pause.forMillis());
@@ -266,7 +267,8 @@ final class OperationProcessor {
         }
         Instance instance = known.get();
         instance.setCordon(
-                context.now(), Optional.of(new Suspension(expiry(cordon.forMillis()), context.wallMillis(), actor)));
+                context.now(),
+                Optional.of(new Suspension(expiry(cordon.forMillis()), context.wallMillis(), requester)));
         recordInstanceChange(ChangeKind.CORDONED, instance);
         if (pool.isPrimary(instance.id())) {
             drainCordoned();
@@ -280,7 +282,7 @@ final class OperationProcessor {
      * choice.
      */
     private void drainCordoned() {
-        Trigger trigger = Trigger.requestedBy(actor, ChangeCause.CORDONED);
+        Trigger trigger = Trigger.requestedBy(requester, ChangeCause.CORDONED);
         if (pool.leaseState() instanceof LeaseState.Held held) {
             transitions.drain(held, DrainCause.CORDONED, trigger, Optional.empty());
         } else if (pool.leaseState() instanceof LeaseState.Draining draining
@@ -335,7 +337,8 @@ final class OperationProcessor {
 
     /** The lease of an evicted run ends when it would end anyway, or when the run reports that it has stopped (S5). */
     private void endIncarnation(Instance instance) {
-        instance.evict(context.now(), new Eviction(instance.incarnation(), context.now(), context.wallMillis(), actor));
+        instance.evict(
+                context.now(), new Eviction(instance.incarnation(), context.now(), context.wallMillis(), requester));
         recordInstanceChange(ChangeKind.EVICTED, instance);
         if (!pool.isHeldBy(instance)) {
             transitions.endIncarnation(instance);
@@ -352,7 +355,7 @@ final class OperationProcessor {
      * choice.
      */
     private void drainEvicted() {
-        Trigger trigger = Trigger.requestedBy(actor, ChangeCause.EVICTED);
+        Trigger trigger = Trigger.requestedBy(requester, ChangeCause.EVICTED);
         if (pool.leaseState() instanceof LeaseState.Held held) {
             transitions.drain(held, DrainCause.EVICTED, trigger, Optional.empty());
         } else if (pool.leaseState() instanceof LeaseState.Draining draining
@@ -381,7 +384,7 @@ final class OperationProcessor {
         pool.recordChange(
                 context,
                 ChangeKind.POOL_DELETED,
-                Trigger.requestedBy(actor, ChangeCause.DELETED),
+                Trigger.requestedBy(requester, ChangeCause.DELETED),
                 Optional.of(deleted.grant().primary()),
                 Optional.empty(),
                 deleted.grant().epoch().number());
@@ -463,7 +466,7 @@ final class OperationProcessor {
         pool.recordChange(
                 context,
                 kind,
-                Trigger.requestedBy(actor, ChangeCause.REQUESTED),
+                Trigger.requestedBy(requester, ChangeCause.REQUESTED),
                 Optional.empty(),
                 Optional.empty(),
                 0);
@@ -471,6 +474,6 @@ final class OperationProcessor {
 
     private void recordInstanceChange(ChangeKind kind, Instance instance) {
         Optional<InstanceId> id = Optional.of(instance.id());
-        pool.recordChange(context, kind, Trigger.requestedBy(actor, ChangeCause.REQUESTED), id, id, 0);
+        pool.recordChange(context, kind, Trigger.requestedBy(requester, ChangeCause.REQUESTED), id, id, 0);
     }
 }

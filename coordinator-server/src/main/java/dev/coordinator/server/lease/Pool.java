@@ -119,7 +119,15 @@ final class Pool {
         if (leaseState instanceof LeaseState.Quiet quiet) {
             return quiet.until();
         }
-        return leaseState instanceof LeaseState.Deleted deleted ? deleted.until() : leaseDeadline();
+        if (leaseState instanceof LeaseState.Deleted deleted) {
+            return deleted.until();
+        }
+        if (leaseState instanceof LeaseState.Held
+                || leaseState instanceof LeaseState.Vacant
+                || leaseState instanceof LeaseState.Bootstrapping) {
+            return leaseDeadline();
+        }
+        throw new IllegalStateException("unknown case: " + leaseState);
     }
 
     /**

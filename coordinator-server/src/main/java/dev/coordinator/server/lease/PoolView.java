@@ -141,12 +141,12 @@ public record PoolView(
      *
      * @param remainingMillis in cluster time; empty: until an operator ends it
      */
-    public record SuspensionView(Actor actor, long sinceWallMillis, OptionalLong remainingMillis) {
+    public record SuspensionView(Requester requester, long sinceWallMillis, OptionalLong remainingMillis) {
 
         static SuspensionView of(Suspension suspension, ClusterTime now) {
             ClusterTime until = suspension.until();
             return new SuspensionView(
-                    suspension.actor(),
+                    suspension.requester(),
                     suspension.sinceWallMillis(),
                     until.equals(ClusterTime.NEVER) ? OptionalLong.empty() : OptionalLong.of(until.millisSince(now)));
         }
@@ -160,7 +160,11 @@ public record PoolView(
      * @param remainingMillis time until the start, in cluster time
      */
     public record ScheduledSwitchoverView(
-            Optional<InstanceId> to, long atWallMillis, long sinceWallMillis, long remainingMillis, Actor actor) {
+            Optional<InstanceId> to,
+            long atWallMillis,
+            long sinceWallMillis,
+            long remainingMillis,
+            Requester requester) {
 
         static ScheduledSwitchoverView of(ScheduledSwitchover scheduledSwitchover, ClusterTime now) {
             return new ScheduledSwitchoverView(
@@ -168,7 +172,7 @@ public record PoolView(
                     scheduledSwitchover.atWallMillis(),
                     scheduledSwitchover.sinceWallMillis(),
                     scheduledSwitchover.due().millisSince(now),
-                    scheduledSwitchover.actor());
+                    scheduledSwitchover.requester());
         }
     }
 

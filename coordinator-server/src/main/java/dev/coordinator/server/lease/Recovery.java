@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param unsafeNow whether to grant leases immediately, because the operator knows that no old primary is running;
  *     breaks S1 if one is
  */
-public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Actor actor) {
+public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requester requester) {
 
     /** Leaves room for new grants: at the limit, the next grant would stop every node. */
     private static final long MAX_EPOCH = LeaseEpoch.LIMIT - (1L << 32);
@@ -107,7 +107,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Acto
     }
 
     private PoolSnapshot recovered(ClusterTime quietUntil, PoolSnapshot pool) {
-        Trigger trigger = Trigger.requestedBy(actor, unsafeNow ? ChangeCause.UNSAFE_NOW : ChangeCause.RECOVERED);
+        Trigger trigger = Trigger.requestedBy(requester, unsafeNow ? ChangeCause.UNSAFE_NOW : ChangeCause.RECOVERED);
         List<Change> history = new ArrayList<>(pool.history());
         history.add(recoveryChange(pool, trigger));
         pool.scheduledSwitchover()

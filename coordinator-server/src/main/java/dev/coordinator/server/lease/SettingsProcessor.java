@@ -42,7 +42,7 @@ final class SettingsProcessor {
         }
         Pool pool = pools.find(command.pool()).orElseGet(() -> pools.create(context, command.pool()));
         pool.setSettingsOverrides(command.overrides().over(pool.settingsOverrides()));
-        Trigger trigger = Trigger.requestedBy(command.actor(), ChangeCause.REQUESTED);
+        Trigger trigger = Trigger.requestedBy(command.requester(), ChangeCause.REQUESTED);
         pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
         LeaseTransitions transitions = new LeaseTransitions(context, pool);
         transitions.waitForCandidates();

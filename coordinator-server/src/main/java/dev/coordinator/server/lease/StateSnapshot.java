@@ -100,7 +100,7 @@ public record StateSnapshot(
      *
      * @param until exclusive; {@link ClusterTime#NEVER}: until an operator ends it
      */
-    public record Suspension(ClusterTime until, long sinceWallMillis, Actor actor) {}
+    public record Suspension(ClusterTime until, long sinceWallMillis, Requester requester) {}
 
     /** Liveness of an instance. The order is part of the log format: append only. */
     public enum Liveness {
@@ -120,7 +120,7 @@ public record StateSnapshot(
      * @param at in cluster time; the eviction is remembered for the retention time from then on
      * @param wallMillis time by the leader's wall clock, for display
      */
-    public record Eviction(IncarnationId incarnation, ClusterTime at, long wallMillis, Actor actor) {}
+    public record Eviction(IncarnationId incarnation, ClusterTime at, long wallMillis, Requester requester) {}
 
     /**
      * Switchover that an operator has scheduled. It runs once or is dropped.
@@ -131,7 +131,7 @@ public record StateSnapshot(
      * @param sinceWallMillis time of the request, by the same clock
      */
     public record ScheduledSwitchover(
-            Optional<InstanceId> to, ClusterTime due, long atWallMillis, long sinceWallMillis, Actor actor) {
+            Optional<InstanceId> to, ClusterTime due, long atWallMillis, long sinceWallMillis, Requester requester) {
 
         /** Maximum time from the request to the start. */
         public static final long MAX_AHEAD_MILLIS = 30L * 24 * 3_600_000;

@@ -21,7 +21,7 @@ final class SwitchoverSchedule {
     }
 
     /** Replaces the scheduled switchover; returns the rejection, if any. Repeating a request has no effect. */
-    Optional<CommandResult> schedule(Operation.Schedule request, Actor actor) {
+    Optional<CommandResult> schedule(Operation.Schedule request, Requester requester) {
         long ahead = request.atWallMillis() - context.wallMillis();
         if (ahead <= 0 || ahead > ScheduledSwitchover.MAX_AHEAD_MILLIS) {
             return Optional.of(outOfRange(request.atWallMillis()));
@@ -32,9 +32,13 @@ final class SwitchoverSchedule {
                 .isPresent();
         if (!isThere) {
             ScheduledSwitchover next = new ScheduledSwitchover(
-                    request.to(), context.now().plusMillis(ahead), request.atWallMillis(), context.wallMillis(), actor);
+                    request.to(),
+                    context.now().plusMillis(ahead),
+                    request.atWallMillis(),
+                    context.wallMillis(),
+                    requester);
             pool.scheduleSwitchover(Optional.of(next));
-            recordChange(ChangeKind.SWITCHOVER_SCHEDULED, Trigger.requestedBy(actor, ChangeCause.REQUESTED), next);
+            recordChange(ChangeKind.SWITCHOVER_SCHEDULED, Trigger.requestedBy(requester, ChangeCause.REQUESTED), next);
         }
         return Optional.empty();
     }
@@ -48,10 +52,10 @@ final class SwitchoverSchedule {
                 Instant.ofEpochMilli(atWallMillis).toString());
     }
 
-    void cancel(Actor actor) {
+    void cancel(Requester requester) {
         pool.scheduledSwitchover()
                 .ifPresent(scheduledSwitchover ->
-                        drop(scheduledSwitchover, Trigger.requestedBy(actor, ChangeCause.REQUESTED)));
+                        drop(scheduledSwitchover, Trigger.requestedBy(requester, ChangeCause.REQUESTED)));
     }
 
     /** Runs the switchover as if an operator requested it now. It is removed, whether it succeeds or not. */
@@ -66,15 +70,15 @@ final class SwitchoverSchedule {
     private void run(ScheduledSwitchover scheduledSwitchover) {
         Optional<ChangeCause> obstacle = reasonToDrop(scheduledSwitchover);
         if (obstacle.isPresent()) {
-            drop(scheduledSwitchover, Trigger.requestedBy(scheduledSwitchover.actor(), obstacle.get()));
+            drop(scheduledSwitchover, Trigger.requestedBy(scheduledSwitchover.requester(), obstacle.get()));
             return;
         }
         pool.scheduleSwitchover(Optional.empty());
         recordChange(
                 ChangeKind.SWITCHOVER_BEGUN,
-                Trigger.requestedBy(scheduledSwitchover.actor(), ChangeCause.SCHEDULED),
+                Trigger.requestedBy(scheduledSwitchover.requester(), ChangeCause.SCHEDULED),
                 scheduledSwitchover);
-        new OperationProcessor(context, pool, scheduledSwitchover.actor())
+        new OperationProcessor(context, pool, scheduledSwitchover.requester())
                 .process(new Operation.Switchover(scheduledSwitchover.to()));
     }
 

@@ -2,13 +2,13 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.Reason;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -56,7 +56,7 @@ public final class ClusterMembershipService {
 
     /** Adds a node that was started with an empty log and waits at these addresses. */
     public void addNode(
-            NodeId id, NodeAddress api, NodeAddress raft, Requester requester, Consumer<MembershipResult> callback) {
+            NodeId id, HostPort api, HostPort raft, Requester requester, Consumer<MembershipResult> callback) {
         whenStable(callback, (roster, voterView) -> {
             Optional<ClusterMember> known = roster.member(id);
             if (known.filter(clusterMember -> clusterMember.isAt(api, raft)).isPresent()) {
@@ -79,8 +79,8 @@ public final class ClusterMembershipService {
 
     private void addRespondingNode(
             NodeId id,
-            NodeAddress api,
-            NodeAddress raft,
+            HostPort api,
+            HostPort raft,
             Requester requester,
             Optional<NodeInfo> found,
             Consumer<MembershipResult> callback) {
@@ -146,7 +146,7 @@ public final class ClusterMembershipService {
 
     /** Changes the addresses of a node. It remains the same voter. */
     public void moveNode(
-            NodeId id, NodeAddress api, NodeAddress raft, Requester requester, Consumer<MembershipResult> callback) {
+            NodeId id, HostPort api, HostPort raft, Requester requester, Consumer<MembershipResult> callback) {
         whenStable(callback, (roster, voterView) -> {
             Optional<ClusterMember> known = roster.member(id);
             if (known.isEmpty()) {

@@ -2,7 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
@@ -40,7 +40,7 @@ public interface VoterConfiguration {
     Optional<String> transferLeadership(ClusterMember to);
 
     /** Requests the info of the node on a raft port; empty if no node of this cluster responds in time. */
-    void requestNodeInfo(NodeAddress raft, Consumer<Optional<NodeInfo>> callback);
+    void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> callback);
 
     /**
      * The voters by JRaft's configuration, and which of them the leader reaches.

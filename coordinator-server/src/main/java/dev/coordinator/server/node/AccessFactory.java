@@ -2,8 +2,8 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.metrics.AccessMetrics;

@@ -95,8 +95,8 @@ final class ChangeLogger implements ChangeListener {
         if (change.trigger().missedCheckIns() > 0) {
             line.append(" missed=").append(change.trigger().missedCheckIns());
         }
-        append(line, "actor", change.trigger().actor().name());
-        append(line, "comment", change.trigger().actor().comment());
+        append(line, "actor", change.trigger().requester().name());
+        append(line, "comment", change.trigger().requester().comment());
         return line.append(" index=").append(logIndex).toString();
     }
 

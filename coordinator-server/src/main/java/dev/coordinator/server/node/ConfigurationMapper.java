@@ -7,11 +7,10 @@ import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
@@ -36,14 +35,14 @@ final class ConfigurationMapper {
     }
 
     static RaftNodeConfig raft(NodeConfiguration configuration) {
-        Map<NodeId, NodeAddress> members = new TreeMap<>();
-        configuration.cluster().nodes().forEach(node -> members.put(new NodeId(node.id()), address(node.raft())));
+        Map<NodeId, HostPort> members = new TreeMap<>();
+        configuration.cluster().nodes().forEach(node -> members.put(new NodeId(node.id()), node.raft()));
         dev.coordinator.server.config.NodeConfiguration.RaftSettings raft = configuration.raft();
         return RaftNodeConfig.of(
                         configuration.cluster().id(),
                         new NodeId(configuration.node().id()),
                         configuration.node().dataDir(),
-                        address(raft.listen()),
+                        raft.listen(),
                         members)
                 .withElectionTimeout(raft.electionTimeout())
                 .withSnapshots(raft.snapshotInterval(), raft.snapshotEntries());
@@ -55,16 +54,8 @@ final class ConfigurationMapper {
                 1,
                 configuration.cluster().nodes().stream()
                         .map(node -> new ClusterMember(
-                                new NodeId(node.id()),
-                                StorageId.FIRST,
-                                address(node.api()),
-                                address(node.raft()),
-                                MemberState.MEMBER))
+                                new NodeId(node.id()), StorageId.FIRST, node.api(), node.raft(), MemberState.MEMBER))
                         .toList());
-    }
-
-    private static NodeAddress address(HostPort address) {
-        return new NodeAddress(address.host(), address.port());
     }
 
     static ApiServerConfig edge(NodeConfiguration configuration, Optional<ListenerTls> tls) {

@@ -1,6 +1,6 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.config.HostPort;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.tls.ListenerTls;

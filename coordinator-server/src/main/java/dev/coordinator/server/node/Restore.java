@@ -3,9 +3,9 @@ package dev.coordinator.server.node;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.CommandResult.Violation;
 import dev.coordinator.server.lease.Recovery;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
@@ -75,7 +75,7 @@ record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id
      */
     StateSnapshot state() throws IOException {
         Recovery recovery =
-                new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), actor(stored.backup()));
+                new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
         Recovery.Outcome outcome = recovery.recover(stored.backup().image());
         if (outcome instanceof Recovery.Outcome.Refused refused) {
             throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
@@ -93,9 +93,10 @@ record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id
         };
     }
 
-    private static Actor actor(Backup backup) {
+    private static Requester requester(Backup backup) {
         BackupMetadata backupMetadata = backup.metadata();
-        return new Actor("restore", "entry " + backupMetadata.logIndex() + " of cluster " + backupMetadata.clusterId());
+        return new Requester(
+                "restore", "entry " + backupMetadata.logIndex() + " of cluster " + backupMetadata.clusterId());
     }
 
     private static CommandException refusal(String why) {

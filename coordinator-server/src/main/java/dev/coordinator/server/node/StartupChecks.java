@@ -2,8 +2,8 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.gateway.net.UnixSocketFile;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.metrics.MetricsRegistry;

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
@@ -103,7 +103,7 @@ public final class ClusterProbe {
         try {
             List<NodeId> answered = new ArrayList<>();
             boolean isRunning = false;
-            for (Map.Entry<NodeId, NodeAddress> other : listeners(settings).entrySet()) {
+            for (Map.Entry<NodeId, HostPort> other : listeners(settings).entrySet()) {
                 Optional<NodeInfo> nodeInfo = requestNodeInfo(client, other.getValue());
                 if (nodeInfo.isEmpty()
                         && !ignoreOtherPrograms
@@ -219,14 +219,14 @@ public final class ClusterProbe {
                 + ")";
     }
 
-    private static SortedMap<NodeId, NodeAddress> listeners(RaftNodeConfig settings) {
-        SortedMap<NodeId, NodeAddress> found = new TreeMap<>(settings.members());
+    private static SortedMap<NodeId, HostPort> listeners(RaftNodeConfig settings) {
+        SortedMap<NodeId, HostPort> found = new TreeMap<>(settings.members());
         found.remove(settings.self());
         found.values().removeIf(address -> !acceptsConnections(address));
         return found;
     }
 
-    private static boolean acceptsConnections(NodeAddress address) {
+    private static boolean acceptsConnections(HostPort address) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
             return !isClosedByRemote(socket);
@@ -248,7 +248,7 @@ public final class ClusterProbe {
         }
     }
 
-    private Optional<NodeInfo> requestNodeInfo(PeerClient client, NodeAddress address) throws InterruptedException {
+    private Optional<NodeInfo> requestNodeInfo(PeerClient client, HostPort address) throws InterruptedException {
         PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
         Optional<NodeInfo> nodeInfo = send(client, address, request).flatMap(NodeInfoProtocol::parse);
         if (nodeInfo.filter(response -> response.lastLogIndex() <= firstIndex).isPresent()) {
@@ -260,7 +260,7 @@ public final class ClusterProbe {
     }
 
     /** Also true if the other node does not deny it: releases without this request send another response. */
-    private boolean mayHaveRunBefore(PeerClient client, NodeAddress address) throws InterruptedException {
+    private boolean mayHaveRunBefore(PeerClient client, HostPort address) throws InterruptedException {
         byte[] request = (HAS_RUN_PREFIX + settings.self()).getBytes(StandardCharsets.UTF_8);
         long end = System.nanoTime() + maxWait.toNanos();
         Optional<byte[]> answer;
@@ -276,7 +276,7 @@ public final class ClusterProbe {
         return true;
     }
 
-    private Optional<byte[]> send(PeerClient client, NodeAddress address, PeerRpcRequest request)
+    private Optional<byte[]> send(PeerClient client, HostPort address, PeerRpcRequest request)
             throws InterruptedException {
         long end = System.nanoTime() + maxWait.toNanos();
         while (System.nanoTime() - end < 0) {
@@ -300,7 +300,7 @@ public final class ClusterProbe {
     }
 
     /** For example the cluster whose backup this one is restored from, if that still runs. */
-    private boolean isOfAnotherCluster(PeerClient client, NodeAddress address) throws InterruptedException {
+    private boolean isOfAnotherCluster(PeerClient client, HostPort address) throws InterruptedException {
         PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
         return isRejectedNodeInfoRequest(request, sendOnce(client, PeerAddressResolver.endpoint(address), request));
     }

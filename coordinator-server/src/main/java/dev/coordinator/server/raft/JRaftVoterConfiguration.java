@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.coordinator.server.cluster.ClusterMember;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
@@ -86,7 +86,7 @@ final class JRaftVoterConfiguration implements VoterConfiguration {
     }
 
     @Override
-    public void requestNodeInfo(NodeAddress raft, Consumer<Optional<NodeInfo>> callback) {
+    public void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> callback) {
         peers.requestNodeInfo(raft, TIMEOUT, callback);
     }
 

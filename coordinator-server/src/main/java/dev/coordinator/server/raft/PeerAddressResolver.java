@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.cluster.ClusterMember;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
@@ -108,7 +108,7 @@ final class PeerAddressResolver {
         return endpoint(clusterMember.raft());
     }
 
-    static Endpoint endpoint(NodeAddress address) {
+    static Endpoint endpoint(HostPort address) {
         return new Endpoint(address.host(), address.port());
     }
 }

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
@@ -380,7 +380,7 @@ public final class RaftNode implements ReplicatedLog {
      * Checks the address before the log is opened, which raises the term: a node that can't listen must change
      * nothing.
      */
-    private static void requireFreePort(NodeAddress bind) throws RaftStartException {
+    private static void requireFreePort(HostPort bind) throws RaftStartException {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(bind.host(), bind.port()));
@@ -389,7 +389,7 @@ public final class RaftNode implements ReplicatedLog {
         }
     }
 
-    private void listen(NodeAddress bind) throws RaftStartException {
+    private void listen(HostPort bind) throws RaftStartException {
         try {
             server.init(null);
         } catch (RuntimeException refused) {
@@ -397,7 +397,7 @@ public final class RaftNode implements ReplicatedLog {
         }
     }
 
-    private static RaftStartException cannotListen(NodeAddress bind, Exception refused) {
+    private static RaftStartException cannotListen(HostPort bind, Exception refused) {
         return new RaftStartException(
                 "can't listen on " + bind + ": " + rootOf(refused).getMessage(), refused);
     }

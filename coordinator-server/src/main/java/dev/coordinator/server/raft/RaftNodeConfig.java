@@ -1,6 +1,6 @@
 package dev.coordinator.server.raft;
 
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.tls.ListenerTls;
 import java.nio.file.Path;
@@ -33,8 +33,8 @@ public record RaftNodeConfig(
         String clusterId,
         NodeId self,
         Path directory,
-        NodeAddress bind,
-        Map<NodeId, NodeAddress> members,
+        HostPort bind,
+        Map<NodeId, HostPort> members,
         Optional<ListenerTls> tls,
         Duration electionTimeout,
         Duration snapshotInterval,
@@ -67,7 +67,7 @@ public record RaftNodeConfig(
 
     /** With defaults for all tuning parameters. */
     public static RaftNodeConfig of(
-            String clusterId, NodeId self, Path directory, NodeAddress bind, Map<NodeId, NodeAddress> members) {
+            String clusterId, NodeId self, Path directory, HostPort bind, Map<NodeId, HostPort> members) {
         return new RaftNodeConfig(
                 clusterId,
                 self,

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
@@ -95,7 +95,7 @@ final class RaftPeerTransport implements PeerTransport {
     }
 
     /** Requests the info of the node that listens there; empty if no node of this cluster responds in time. */
-    void requestNodeInfo(NodeAddress raft, Duration timeout, Consumer<Optional<NodeInfo>> callback) {
+    void requestNodeInfo(HostPort raft, Duration timeout, Consumer<Optional<NodeInfo>> callback) {
         if (closed) {
             callback.accept(Optional.empty());
             return;

@@ -2,7 +2,7 @@ package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -119,8 +119,8 @@ final class RosterFile {
         return new ClusterMember(
                 new NodeId(fields.get(0)),
                 new StorageId(Integer.parseInt(fields.get(1))),
-                NodeAddress.parse(fields.get(3)),
-                NodeAddress.parse(fields.get(4)),
+                HostPort.parseVerbatim(fields.get(3)),
+                HostPort.parseVerbatim(fields.get(4)),
                 MemberState.valueOf(fields.get(2)));
     }
 }

@@ -1,8 +1,8 @@
 package dev.coordinator.server.tls;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.ReloadedFiles.Status.Failure;

@@ -1,7 +1,7 @@
 /**
  * TLS: certificates, keys and trusted authorities of the listeners, reloaded when their files change.
  *
- * <p><b>May import</b> {@code config}.
+ * <p><b>May import</b> {@code config} and {@code cluster}.
  *
  * <p><b>Invariants</b>
  * <ul>

@@ -2,13 +2,13 @@ package dev.coordinator.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class ChangeTextTest {
 
-    private static final Actor ALICE = new Actor("alice@laptop from 10.0.0.9", "deploy 42");
+    private static final Requester ALICE = new Requester("alice@laptop from 10.0.0.9", "deploy 42");
 
     /** The lease of a killed primary continues while no instance works: users notice a longer gap than the cluster. */
     @ParameterizedTest
@@ -31,7 +31,7 @@ final class ChangeTextTest {
             UNSAFE_NOW  | 0  | 0    | unsafe now
             """)
     void aGrantSaysWhyAndHowLongThereWasNoPrimary(ChangeCause cause, long vacant, long silent, String reason) {
-        Trigger trigger = new Trigger(cause, Actor.NONE, cause == ChangeCause.EXPIRED ? 4 : 0);
+        Trigger trigger = new Trigger(cause, Requester.NONE, cause == ChangeCause.EXPIRED ? 4 : 0);
 
         assertThat(ChangeText.of(change(ChangeKind.GRANTED, trigger, vacant, silent, 0)))
                 .isEqualTo("b is primary, epoch 18, after a: " + reason);
@@ -48,7 +48,7 @@ final class ChangeTextTest {
 
     @Test
     void aCommentWithoutOperatorIsWhatTheInstanceReported() {
-        Trigger trigger = new Trigger(ChangeCause.UNELECTABLE, new Actor("", "disk full"), 0);
+        Trigger trigger = new Trigger(ChangeCause.UNELECTABLE, new Requester("", "disk full"), 0);
 
         assertThat(ChangeText.of(change(ChangeKind.DRAINING, trigger, 0, 0, 0)))
                 .isEqualTo(

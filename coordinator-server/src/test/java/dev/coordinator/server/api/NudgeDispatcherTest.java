@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.v1.NudgeReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +121,6 @@ final class NudgeDispatcherTest {
 
     private static Change change(
             ChangeKind kind, ChangeCause cause, Optional<InstanceId> from, Optional<InstanceId> to) {
-        return new Change(ORDERS, kind, new Trigger(cause, Actor.NONE, 0), from, to, 7, 0, 0, List.of());
+        return new Change(ORDERS, kind, new Trigger(cause, Requester.NONE, 0), from, to, 7, 0, 0, List.of());
     }
 }

@@ -4,7 +4,7 @@ import dev.coordinator.server.api.ClusterContext.LocalNode;
 import dev.coordinator.server.api.ClusterContext.LocalNode.DiskSpace;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -41,7 +41,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
     final RosterHolder rosterHolder = new RosterHolder(new Roster(1, List.of(member("n2", 2), member("n1", 1))));
     final Map<NodeId, StorageId> voters = new HashMap<>();
     final Set<NodeId> reachable = new HashSet<>();
-    final Map<NodeAddress, NodeInfo> nodeInfos = new HashMap<>();
+    final Map<HostPort, NodeInfo> nodeInfos = new HashMap<>();
     Optional<NodeInfo> listening = Optional.empty();
     Optional<ChangeProgress> changeProgress = Optional.empty();
     Optional<String> obstacle = Optional.empty();
@@ -82,8 +82,8 @@ final class TestNodes implements VoterConfiguration, LocalNode {
         return new ClusterMember(
                 new NodeId(name),
                 StorageId.FIRST,
-                new NodeAddress("host" + number, 7400),
-                new NodeAddress("host" + number, 7401),
+                new HostPort("host" + number, 7400),
+                new HostPort("host" + number, 7401),
                 MemberState.MEMBER);
     }
 
@@ -108,7 +108,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
     }
 
     @Override
-    public void requestNodeInfo(NodeAddress raft, Consumer<Optional<NodeInfo>> response) {
+    public void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> response) {
         response.accept(Optional.ofNullable(nodeInfos.get(raft)).or(() -> listening));
     }
 

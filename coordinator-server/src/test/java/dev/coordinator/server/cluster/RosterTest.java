@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
+import dev.coordinator.server.lease.Requester;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -73,7 +73,7 @@ final class RosterTest {
         RosterHistory rosterHistory = RosterHistory.of(new Roster(1, List.of(N1, N2)));
 
         for (int i = 1; i <= RosterHistory.MAX_CHANGES + 6; i++) {
-            ClusterMember moved = N2.withAddresses(new NodeAddress("127.0.0.1", 100 + i), N2.raft());
+            ClusterMember moved = N2.withAddresses(new HostPort("127.0.0.1", 100 + i), N2.raft());
             NodeChange change = new NodeChange(NodeChange.Kind.MOVED, moved, new Requester("alice", "move " + i));
             rosterHistory = rosterHistory.after(RosterUpdate.after(rosterHistory.roster(), change), 1_000 + i);
         }
@@ -100,9 +100,12 @@ final class RosterTest {
 
     @Test
     void requesterNameAndCommentHaveAtMost256Characters() {
-        assertThat(new Requester("\uD83D\uDE00".repeat(256), "").name()).hasSize(512);
+        assertThat(new NodeChange(NodeChange.Kind.MOVED, N2, new Requester("\uD83D\uDE00".repeat(256), ""))
+                        .requester()
+                        .name())
+                .hasSize(512);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Requester("", "x".repeat(257)))
+                .isThrownBy(() -> new NodeChange(NodeChange.Kind.MOVED, N2, new Requester("", "x".repeat(257))))
                 .withMessage("a requester's comment must have at most 256 characters, not 257");
     }
 
@@ -144,10 +147,10 @@ final class RosterTest {
     @Test
     void addressesAreParsedAsFormatted() {
         for (String text : List.of("n1:7400", "10.0.0.1:1", "[2001:db8::1]:65535", "n1.example.net:7400")) {
-            assertThat(NodeAddress.parse(text)).hasToString(text);
+            assertThat(HostPort.parseVerbatim(text)).hasToString(text);
         }
         for (String text : List.of("n1", ":7400", "n1:", "n1:0", "n1:65536", "2001:db8::1:7400", "a b:1", "n1:x", "")) {
-            assertThatIllegalArgumentException().as(text).isThrownBy(() -> NodeAddress.parse(text));
+            assertThatIllegalArgumentException().as(text).isThrownBy(() -> HostPort.parseVerbatim(text));
         }
     }
 
@@ -155,8 +158,8 @@ final class RosterTest {
         return new ClusterMember(
                 new NodeId(id),
                 StorageId.FIRST,
-                new NodeAddress("127.0.0.1", 7000 + number),
-                new NodeAddress("127.0.0.1", 8000 + number),
+                new HostPort("127.0.0.1", 7000 + number),
+                new HostPort("127.0.0.1", 8000 + number),
                 memberState);
     }
 }

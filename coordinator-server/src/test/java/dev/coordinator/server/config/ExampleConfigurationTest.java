@@ -2,7 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.config.ConfigurationBuilder.ResolvedSettings;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.config.RawSetting.ConfigFileSource;
 import java.io.IOException;
@@ -74,12 +74,15 @@ final class ExampleConfigurationTest {
 
     private static NodeConfiguration defaultsFor(NodeConfiguration read) {
         ClusterNode self = read.self();
-        return ConfigurationBuilder.build(
-                read.node(),
-                read.cluster(),
-                new ResolvedSettings(List.of(), new ConfigErrors("")),
-                self.api(),
-                self.raft());
+        ResolvedSettings settings = new ResolvedSettings(List.of(), new ConfigErrors(""));
+        settings.set(ConfigKeys.NODE_ID, read.node().id());
+        settings.set(ConfigKeys.DATA_DIR, read.node().dataDir());
+        settings.set(ConfigKeys.CLUSTER_ID, read.cluster().id());
+        settings.set(
+                ConfigKeys.NODES, new NodeListFormat.NodeList(read.cluster().nodes()));
+        settings.set(ConfigKeys.API_LISTEN, read.self().api());
+        settings.set(ConfigKeys.RAFT_LISTEN, read.self().raft());
+        return settings.toConfiguration();
     }
 
     /** Keys of a record: its components, including those of nested records but not of lists. */

@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import java.io.IOException;
 import java.nio.file.Path;

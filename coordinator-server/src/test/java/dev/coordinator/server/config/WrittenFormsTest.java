@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ValueFormats.SizeText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,7 @@ package dev.coordinator.server.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.server.config.HostPort;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.testing.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

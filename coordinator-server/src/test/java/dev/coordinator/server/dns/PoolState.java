@@ -1,6 +1,5 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.Command.ReportedEpoch;
@@ -11,6 +10,7 @@ import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import java.util.List;
@@ -40,7 +40,7 @@ final class PoolState implements StateReader {
     }
 
     PoolState operate(String pool, Operation operation) {
-        return apply(new Command.Operate(new PoolName(pool), operation, Actor.NONE));
+        return apply(new Command.Operate(new PoolName(pool), operation, Requester.NONE));
     }
 
     PoolState passSeconds(long seconds) {

@@ -28,8 +28,8 @@ final class DispatchTest {
             Operation operation = any.operation();
             List<Command> commands = List.of(
                     command,
-                    new Command.SetPoolSettings(POOL, SettingsOverrides.NONE, Actor.NONE),
-                    new Command.Operate(POOL, operation, Actor.NONE));
+                    new Command.SetPoolSettings(POOL, SettingsOverrides.NONE, Requester.NONE),
+                    new Command.Operate(POOL, operation, Requester.NONE));
 
             assertThat(machine.apply(new EntryTimestamp(new ClusterTime(i), i), commands, change -> {}))
                     .hasSameSizeAs(commands);

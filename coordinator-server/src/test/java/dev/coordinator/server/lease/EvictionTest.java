@@ -43,7 +43,7 @@ final class EvictionTest {
     @Test
     void evictionIsShownUntilAnotherRunReplacesTheEvictedOne() {
         story.evicts(b);
-        assertThat(story.instance(b).eviction().orElseThrow().actor()).isEqualTo(PoolScenario.OPERATOR);
+        assertThat(story.instance(b).eviction().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
 
         b.run(0xB2).checksIn();
 
@@ -107,7 +107,7 @@ final class EvictionTest {
         story.switchesOverTo(b).isRejected(RejectionReason.UNFIT_TARGET, "to");
         story.evicts(a);
         story.evicts(c, 0xC2).isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
-        assertThat(story.instance(a).eviction().map(Eviction::actor)).contains(PoolScenario.OPERATOR);
+        assertThat(story.instance(a).eviction().map(Eviction::requester)).contains(PoolScenario.OPERATOR);
         assertThat(story.instance(c).eviction()).isEqualTo(Optional.empty());
     }
 

@@ -148,7 +148,7 @@ final class ExplainTest {
         List<Change> news = story.newChanges();
         assertThat(news).extracting(Change::kind).contains(ChangeKind.VACATED, ChangeKind.GRANTED);
         Change granted = news.get(news.size() - 1);
-        assertThat(granted.trigger()).isEqualTo(new Trigger(ChangeCause.EXPIRED, Actor.NONE, 4));
+        assertThat(granted.trigger()).isEqualTo(new Trigger(ChangeCause.EXPIRED, Requester.NONE, 4));
         assertThat(story.ranking()).containsExactly("c CHOSEN", "b UNELECTABLE", "a LOST");
     }
 
@@ -171,7 +171,7 @@ final class ExplainTest {
         story.does(word);
         b.checksIn().isPrimary(2);
 
-        assertThat(story.lastChange().trigger().actor().comment()).isEqualTo("disk full");
+        assertThat(story.lastChange().trigger().requester().comment()).isEqualTo("disk full");
     }
 
     @Test
@@ -234,7 +234,7 @@ final class ExplainTest {
         assertThat(duplicateId.owner().incarnation()).isEqualTo(new IncarnationId(0xA2));
         assertThat(duplicateId.other().incarnation()).isEqualTo(new IncarnationId(0xA1));
         story.recorded("DUPLICATE_ID NONE a>a");
-        assertThat(story.lastChange().trigger().actor().comment())
+        assertThat(story.lastChange().trigger().requester().comment())
                 .isEqualTo("incarnation 161 checks in beside incarnation 162");
     }
 

@@ -79,7 +79,7 @@ final class FirstRulesTest {
             digest.update(bytes(machine.snapshot()));
         }
         StateSnapshot last = machine.snapshot();
-        Recovery recovery = new Recovery(last.newestWallMillis() + 1, 0, false, new Actor("ops", "restore"));
+        Recovery recovery = new Recovery(last.newestWallMillis() + 1, 0, false, new Requester("ops", "restore"));
         digest.update(bytes(((Recovery.Outcome.Recovered) recovery.recover(last)).snapshot()));
         return HexFormat.of().formatHex(digest.digest());
     }

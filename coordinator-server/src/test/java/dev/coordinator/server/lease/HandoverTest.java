@@ -56,7 +56,7 @@ final class HandoverTest {
 
         Change granted = story.lastChange();
         assertThat(granted.vacantForMillis()).isEqualTo(250);
-        assertThat(granted.trigger().actor()).isEqualTo(PoolScenario.OPERATOR);
+        assertThat(granted.trigger().requester()).isEqualTo(PoolScenario.OPERATOR);
         assertThat(story.ranking()).containsExactly("b CHOSEN", "c NOT_THE_TARGET", "a NOT_THE_TARGET");
     }
 

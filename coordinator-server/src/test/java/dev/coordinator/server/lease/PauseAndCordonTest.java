@@ -179,7 +179,7 @@ final class PauseAndCordonTest {
         story.cordons(c);
         story.at(2 * PoolScenario.RETENTION).tick();
         assertThat(story.view().instances()).isEqualTo(1);
-        assertThat(story.instance(c).cordon().orElseThrow().actor()).isEqualTo(PoolScenario.OPERATOR);
+        assertThat(story.instance(c).cordon().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
         story.uncordons(c);
         story.is("NO POOL");
     }
@@ -198,7 +198,7 @@ final class PauseAndCordonTest {
                 .isRejected(RejectionReason.OUT_OF_RANGE, "for_ms");
         story.cordons(new TestInstance(story, "x", 7)).isRejected(RejectionReason.UNKNOWN_INSTANCE, "instance_id");
         story.uncordons(new TestInstance(story, "x", 7)).isRejected(RejectionReason.UNKNOWN_INSTANCE, "instance_id");
-        story.does(new Command.Operate(new PoolName("none"), new Operation.Resume(), Actor.NONE))
+        story.does(new Command.Operate(new PoolName("none"), new Operation.Resume(), Requester.NONE))
                 .isRejected(RejectionReason.UNKNOWN_POOL, "pool");
     }
 

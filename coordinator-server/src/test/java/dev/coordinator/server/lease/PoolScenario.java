@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 final class PoolScenario {
 
     static final PoolName POOL = new PoolName("pool");
-    static final Actor OPERATOR = new Actor("ops", "because");
+    static final Requester OPERATOR = new Requester("ops", "because");
     static final long INTERVAL = 30_000;
     static final long TTL = 120_000;
     static final long MARGIN = 12_000;
@@ -79,7 +79,7 @@ final class PoolScenario {
     }
 
     ReceivedResponse set(SettingsOverrides change) {
-        return does(new Command.SetPoolSettings(POOL, change, Actor.NONE));
+        return does(new Command.SetPoolSettings(POOL, change, Requester.NONE));
     }
 
     /** Applies an operation by an operator. */

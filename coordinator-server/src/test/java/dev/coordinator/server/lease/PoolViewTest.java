@@ -170,7 +170,7 @@ final class PoolViewTest {
             machine.apply(
                     new EntryTimestamp(ClusterTime.ZERO, 0),
                     List.of(new Command.SetPoolSettings(
-                            new PoolName(name), PoolScenario.timing(1_000, 3_000), Actor.NONE)),
+                            new PoolName(name), PoolScenario.timing(1_000, 3_000), Requester.NONE)),
                     change -> {});
         }
 

@@ -18,7 +18,7 @@ final class RandomWalk {
 
     static final PoolName POOL = new PoolName("p");
     private static final PoolName OTHER = new PoolName("q");
-    private static final Actor OPERATOR = new Actor("ops", "random");
+    private static final Requester OPERATOR = new Requester("ops", "random");
     private static final int PROCESSES = 9;
     private static final long[] STEPS = {
         -700, 0, 0, 1, 50, 50, 333, 1_000, 5_000, 5_000, 10_000, 15_000, 30_000, 120_000
@@ -121,7 +121,7 @@ final class RandomWalk {
                         chance(50) ? OptionalLong.of(random.nextLong(100, 60_000)) : OptionalLong.empty(),
                         chance(50) ? Optional.of(chance(80)) : Optional.empty(),
                         chance(70) ? OptionalLong.of(random.nextLong(0, 40_000)) : OptionalLong.empty()),
-                Actor.NONE);
+                Requester.NONE);
     }
 
     private Command operate() {

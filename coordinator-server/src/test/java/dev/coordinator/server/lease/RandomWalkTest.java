@@ -99,7 +99,7 @@ final class RandomWalkTest {
          */
         private void survive() {
             EntryTimestamp last = new EntryTimestamp(machine.time(), 0);
-            Command resume = new Command.Operate(RandomWalk.POOL, new Operation.Resume(), Actor.NONE);
+            Command resume = new Command.Operate(RandomWalk.POOL, new Operation.Resume(), Requester.NONE);
             machine.apply(last, List.of(resume), change -> {});
             Optional<PoolView> pool = machine.view(RandomWalk.POOL);
             Optional<LeaseState> leaseState = pool.map(PoolView::leaseState);

@@ -25,7 +25,7 @@ final class RecoveryTest {
 
     private static final long WALL = 1_800_000_000_000L;
     private static final long QUIET_UNTIL = 30_000 + ClusterLimits.MAX_LEASE_MILLIS;
-    private static final Actor OPERATOR = PoolScenario.OPERATOR;
+    private static final Requester OPERATOR = PoolScenario.OPERATOR;
 
     @Test
     void nothingIsGrantedForAsLongAsAnyLeaseCanLast() {

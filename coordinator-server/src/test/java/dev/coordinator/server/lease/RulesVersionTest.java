@@ -68,7 +68,7 @@ final class RulesVersionTest {
                         .state())
                 .isEqualTo(snapshot);
         assertThat(LeaseStateMachine.from(snapshot).rules()).isEqualTo(version);
-        Recovery.Outcome recovered = new Recovery(1L << 41, 0, false, Actor.NONE).recover(snapshot);
+        Recovery.Outcome recovered = new Recovery(1L << 41, 0, false, Requester.NONE).recover(snapshot);
         assertThat(((Recovery.Outcome.Recovered) recovered).snapshot().rules()).isEqualTo(version);
     }
 
@@ -209,7 +209,7 @@ final class RulesVersionTest {
             story.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
         } else {
             story.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1", "SWITCHOVER_DROPPED ELECTABLE_AGAIN ->b");
-            assertThat(story.lastChange().trigger().actor()).isEqualTo(PoolScenario.OPERATOR);
+            assertThat(story.lastChange().trigger().requester()).isEqualTo(PoolScenario.OPERATOR);
         }
     }
 

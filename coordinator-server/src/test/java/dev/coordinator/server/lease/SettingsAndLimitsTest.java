@@ -311,7 +311,7 @@ final class SettingsAndLimitsTest {
         small.a.checksIn();
         PoolName other = new PoolName("other");
 
-        small.does(new Command.SetPoolSettings(other, SettingsOverrides.NONE, Actor.NONE))
+        small.does(new Command.SetPoolSettings(other, SettingsOverrides.NONE, Requester.NONE))
                 .isRejected(RejectionReason.LIMIT_REACHED, "pool");
         small.does(new Command.CheckIn(
                         other,

@@ -98,7 +98,7 @@ final class StateStatisticsTest {
     void pageEndsWithItsLastPool() {
         for (int pool = 0; pool < 3; pool++) {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
-            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Actor.NONE));
+            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
         StateStatistics two = new StateStatistics();
 
@@ -111,7 +111,7 @@ final class StateStatisticsTest {
     void totalIsTheSameForAnyPageSize() {
         for (int pool = 0; pool < 7; pool++) {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
-            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Actor.NONE));
+            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
 
         for (int page : new int[] {1, 2, 7, 8}) {
@@ -123,7 +123,8 @@ final class StateStatisticsTest {
     void firstPoolsByNameAreListedOneByOne() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        story.does(new Command.SetPoolSettings(new PoolName("zebra"), PoolScenario.timing(10_000, 60_000), Actor.NONE));
+        story.does(new Command.SetPoolSettings(
+                new PoolName("zebra"), PoolScenario.timing(10_000, 60_000), Requester.NONE));
         PoolName name = machine.list("", Optional.empty(), 1).get(0).name();
 
         StateStatistics two = new StateStatistics(2);

@@ -2,7 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
@@ -36,7 +36,7 @@ final class FakeVoterConfiguration implements VoterConfiguration {
     final RosterHolder rosterHolder;
     LogStatus.Role role = LogStatus.Role.LEADER;
     boolean settled = true;
-    final Map<NodeAddress, NodeInfo> nodeInfos = new HashMap<>();
+    final Map<HostPort, NodeInfo> nodeInfos = new HashMap<>();
     Optional<NodeInfo> listening = Optional.empty();
     Optional<String> obstacle = Optional.empty();
     Optional<CommandFailure> logCommandFailure = Optional.empty();
@@ -57,12 +57,12 @@ final class FakeVoterConfiguration implements VoterConfiguration {
         return new NodeId("n" + number);
     }
 
-    static NodeAddress api(int number) {
-        return new NodeAddress("10.0.0." + number, 7400);
+    static HostPort api(int number) {
+        return new HostPort("10.0.0." + number, 7400);
     }
 
-    static NodeAddress raft(int number) {
-        return new NodeAddress("10.0.0." + number, 7401);
+    static HostPort raft(int number) {
+        return new HostPort("10.0.0." + number, 7401);
     }
 
     static ClusterMember member(int number) {
@@ -117,7 +117,7 @@ final class FakeVoterConfiguration implements VoterConfiguration {
     }
 
     @Override
-    public void requestNodeInfo(NodeAddress raft, Consumer<Optional<NodeInfo>> answer) {
+    public void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> answer) {
         requests.add("ask " + raft);
         answer.accept(Optional.ofNullable(nodeInfos.get(raft)).or(() -> listening));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
@@ -50,8 +50,8 @@ final class LogDivergenceDetectorTest {
         return new ClusterMember(
                 node,
                 StorageId.FIRST,
-                new NodeAddress(node.value(), 7400),
-                new NodeAddress(node.value(), 7401),
+                new HostPort(node.value(), 7400),
+                new HostPort(node.value(), 7401),
                 MemberState.MEMBER);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -103,13 +103,13 @@ final class PeerStatusTrackerTest {
                     if (!method.getName().equals("requestNodeInfo")) {
                         throw new UnsupportedOperationException(method.getName());
                     }
-                    info((NodeAddress) arguments[0], arguments[1]);
+                    info((HostPort) arguments[0], arguments[1]);
                     return null;
                 });
     }
 
     @SuppressWarnings("unchecked")
-    private void info(NodeAddress raft, Object taker) {
+    private void info(HostPort raft, Object taker) {
         NodeId node = new NodeId(raft.host());
         requests.add(node);
         waitedMillis += stored.containsKey(node) ? 0 : patienceMillis;
@@ -122,8 +122,8 @@ final class PeerStatusTrackerTest {
         return new ClusterMember(
                 node,
                 StorageId.FIRST,
-                new NodeAddress(node.value(), 7400),
-                new NodeAddress(node.value(), 7401),
+                new HostPort(node.value(), 7400),
+                new HostPort(node.value(), 7401),
                 MemberState.MEMBER);
     }
 }

@@ -2,7 +2,6 @@ package dev.coordinator.server.metrics;
 
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
@@ -16,6 +15,7 @@ import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.lease.StateStatistics;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
@@ -163,7 +163,7 @@ final class Exported {
         return new Change(
                 new PoolName("p"),
                 ChangeKind.GRANTED,
-                new Trigger(ChangeCause.EXPIRED, Actor.NONE, 0),
+                new Trigger(ChangeCause.EXPIRED, Requester.NONE, 0),
                 Optional.empty(),
                 Optional.of(new InstanceId("i")),
                 1,

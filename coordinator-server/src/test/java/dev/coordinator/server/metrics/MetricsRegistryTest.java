@@ -2,7 +2,6 @@ package dev.coordinator.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
@@ -16,6 +15,7 @@ import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.lease.StateStatistics;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
@@ -236,7 +236,7 @@ final class MetricsRegistryTest {
         return new Change(
                 new PoolName("p"),
                 kind,
-                new Trigger(cause, Actor.NONE, 0),
+                new Trigger(cause, Requester.NONE, 0),
                 Optional.empty(),
                 Optional.of(new InstanceId("a")),
                 1,

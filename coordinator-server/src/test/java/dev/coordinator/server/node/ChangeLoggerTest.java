@@ -2,13 +2,13 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.ChangeListener;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ final class ChangeLoggerTest {
     private static final Change GRANTED = new Change(
             new PoolName("billing"),
             ChangeKind.GRANTED,
-            new Trigger(ChangeCause.EXPIRED, Actor.NONE, 0),
+            new Trigger(ChangeCause.EXPIRED, Requester.NONE, 0),
             Optional.of(new InstanceId("a")),
             Optional.of(new InstanceId("b")),
             7,
@@ -61,7 +61,9 @@ final class ChangeLoggerTest {
                 new PoolName("billing"),
                 ChangeKind.DRAINING,
                 new Trigger(
-                        ChangeCause.SWITCHOVER, new Actor("alice@laptop from ::1", "so \"new\"\nevent=x\u2028\\"), 0),
+                        ChangeCause.SWITCHOVER,
+                        new Requester("alice@laptop from ::1", "so \"new\"\nevent=x\u2028\\"),
+                        0),
                 Optional.of(new InstanceId("a")),
                 Optional.of(new InstanceId("b")),
                 7,
@@ -79,7 +81,7 @@ final class ChangeLoggerTest {
         Change expiry = new Change(
                 new PoolName("billing"),
                 ChangeKind.VACATED,
-                new Trigger(ChangeCause.EXPIRED, Actor.NONE, 4),
+                new Trigger(ChangeCause.EXPIRED, Requester.NONE, 4),
                 Optional.of(new InstanceId("a")),
                 Optional.empty(),
                 7,

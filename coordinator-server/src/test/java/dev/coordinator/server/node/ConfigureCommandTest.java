@@ -2,8 +2,8 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
-import dev.coordinator.server.config.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;

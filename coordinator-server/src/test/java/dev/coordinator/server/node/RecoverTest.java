@@ -2,7 +2,7 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.lease.LeaseStateMachine;
@@ -83,19 +83,19 @@ final class RecoverTest {
 
     /** Data directory of node a, which was a voter from the beginning. */
     private void voter() throws Exception {
-        begin(A, folder.resolve("data"), Map.of(A, new NodeAddress("127.0.0.1", 7401)));
+        begin(A, folder.resolve("data"), Map.of(A, new HostPort("127.0.0.1", 7401)));
     }
 
     /** Data directory of node a, which was joining and has received the snapshot of b, the only voter. */
     private void joining() throws Exception {
-        begin(B, folder.resolve("b"), Map.of(B, new NodeAddress("127.0.0.1", 7411)));
+        begin(B, folder.resolve("b"), Map.of(B, new HostPort("127.0.0.1", 7411)));
         DataDirectory.join(folder.resolve("data"), "c1", A, new StorageId(77));
         Files.move(folder.resolve("b/snapshot"), folder.resolve("data/snapshot"));
     }
 
-    private static void begin(NodeId node, Path data, Map<NodeId, NodeAddress> members) throws Exception {
+    private static void begin(NodeId node, Path data, Map<NodeId, HostPort> members) throws Exception {
         new InitialSnapshot(5, out -> SnapshotCodec.write(new LeaseStateMachine().snapshot(), out))
-                .bootstrap(RaftNodeConfig.of("c1", node, data, new NodeAddress("127.0.0.1", 7401), members));
+                .bootstrap(RaftNodeConfig.of("c1", node, data, new HostPort("127.0.0.1", 7401), members));
     }
 
     private int recover(String... arguments) throws Exception {

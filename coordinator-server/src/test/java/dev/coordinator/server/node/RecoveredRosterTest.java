@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.lease.Requester;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -97,8 +97,8 @@ final class RecoveredRosterTest {
         return new ClusterMember(
                 new NodeId("n" + number),
                 StorageId.FIRST,
-                new NodeAddress("host" + number, 7400),
-                new NodeAddress("host" + number, 7401),
+                new HostPort("host" + number, 7400),
+                new HostPort("host" + number, 7401),
                 MemberState.MEMBER);
     }
 }

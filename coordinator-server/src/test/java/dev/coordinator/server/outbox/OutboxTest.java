@@ -2,12 +2,12 @@ package dev.coordinator.server.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
@@ -172,7 +172,7 @@ final class OutboxTest {
         return new Change(
                 new PoolName(pool),
                 ChangeKind.PAUSED,
-                new Trigger(ChangeCause.NONE, Actor.NONE, 0),
+                new Trigger(ChangeCause.NONE, Requester.NONE, 0),
                 Optional.empty(),
                 Optional.empty(),
                 0,

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
@@ -188,10 +188,10 @@ final class ElectorateTest {
     @Test
     void nodeReportsItsIdentity() throws IOException {
         try (TestGroup group = three()) {
-            NodeAddress there = group.address(C);
+            HostPort there = group.address(C);
             CompletableFuture<Optional<NodeInfo>> answer = new CompletableFuture<>();
 
-            leader(group).requestNodeInfo(new NodeAddress(there.host(), there.port()), answer::complete);
+            leader(group).requestNodeInfo(new HostPort(there.host(), there.port()), answer::complete);
 
             assertThat(answer.orTimeout(20, TimeUnit.SECONDS).join().map(NodeInfo::node))
                     .contains(C);
@@ -245,12 +245,12 @@ final class ElectorateTest {
     }
 
     private static ClusterMember memberOf(TestGroup group, NodeId node, StorageId folder) {
-        NodeAddress at = group.address(node);
+        HostPort at = group.address(node);
         return new ClusterMember(
                 node,
                 folder,
-                new NodeAddress("127.0.0.2", at.port()),
-                new NodeAddress(at.host(), at.port()),
+                new HostPort("127.0.0.2", at.port()),
+                new HostPort(at.host(), at.port()),
                 MemberState.MEMBER);
     }
 

@@ -4,7 +4,7 @@ import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
@@ -50,8 +50,8 @@ public final class IdentityTarget implements FuzzTarget {
         ClusterMember clusterMember = new ClusterMember(
                 new NodeId("n1"),
                 StorageId.FIRST,
-                new NodeAddress("10.0.0.1", 7400),
-                new NodeAddress("n1.example", 7401),
+                new HostPort("10.0.0.1", 7400),
+                new HostPort("n1.example", 7401),
                 MemberState.MEMBER);
         return List.of(
                 new DirectoryIdentity(1, "c1", new NodeId("n1"), StorageId.FIRST).toBytes(),

@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.Message;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.PeerServer.PeerHostVerifier;
@@ -38,7 +38,7 @@ final class PeerRpcFactoryTest {
     private static final PingRequest PING =
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
-    private final NodeAddress there = TestGroup.freeAddress();
+    private final HostPort there = TestGroup.freeAddress();
     private final PeerServer server =
             new PeerServer(PeerAddressResolver.endpoint(there), Optional.empty(), PeerHostVerifier.ANY, () -> {});
     private final PeerClient client = new PeerClient();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.error.RemotingException;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
@@ -70,14 +70,14 @@ final class PeerTlsTest {
 
     @Test
     void nodesOfOneAuthorityReachEachOther() throws Exception {
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
 
         assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
     }
 
     @Test
     void plaintextConnectionIsRejected() throws Exception {
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
         PeerClient client = client(Optional.empty());
 
         assertRejected(client, there);
@@ -101,7 +101,7 @@ final class PeerTlsTest {
 
     @Test
     void nodeOfAnotherAuthorityIsRejectedEvenIfItTrustsThisOne() throws Exception {
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
         ListenerTls stranger = tls(new TestAuthority("An authority").node("n2"), "n2"); // It trusts our authority.
 
         assertRejected(client(Optional.of(stranger)), there);
@@ -111,7 +111,7 @@ final class PeerTlsTest {
     /** A node may connect from any address, but the host in its certificate must be that of a node. */
     @Test
     void certificateOfAHostWithoutANodeIsRejected() throws Exception {
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
 
         assertRejected(client(Optional.of(ofAnotherHost())), there);
         await().untilAsserted(() -> assertThat(refused).hasPositiveValue());
@@ -123,7 +123,7 @@ final class PeerTlsTest {
     /** They may have joined while this node was away, and it would never learn of them otherwise. */
     @Test
     void unknownNodesAreAcceptedWhileThereIsNoLeader() throws Exception {
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
         lost.set(true);
         PeerClient joinedUnseen = client(Optional.of(ofAnotherHost()));
         assertReached(joinedUnseen, there);
@@ -142,7 +142,7 @@ final class PeerTlsTest {
     @Test
     void removedNodeIsDisconnected() throws Exception {
         hosts = List.of("127.0.0.1", "n9.example");
-        NodeAddress there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
         PeerClient leaving = client(Optional.of(ofAnotherHost()));
         PeerClient staying = client(Optional.of(tls(authority.node("n2"), "n2")));
         assertReached(leaving, there);
@@ -167,7 +167,7 @@ final class PeerTlsTest {
                 "alice");
 
         PeerClient alice = client(Optional.of(client));
-        NodeAddress there = serve(Optional.of(node));
+        HostPort there = serve(Optional.of(node));
         assertRejected(alice, there);
         assertNotReached(client(Optional.of(node)), serve(Optional.of(client)));
     }
@@ -181,7 +181,7 @@ final class PeerTlsTest {
     void openConnectionsSurviveANewCertificateAndNewOnesUseIt() throws Exception {
         ListenerTls n1 = tls(authority.node("n1"), "n1");
         ListenerTls n2 = tls(authority.node("n2"), "n2");
-        NodeAddress there = serve(Optional.of(n1));
+        HostPort there = serve(Optional.of(n1));
         PeerClient client = client(Optional.of(n2));
         assertReached(client, there);
 
@@ -200,23 +200,23 @@ final class PeerTlsTest {
         assertThat(n1.status().failure()).isEmpty();
     }
 
-    private void assertReached(PeerClient client, NodeAddress there) throws Exception {
+    private void assertReached(PeerClient client, HostPort there) throws Exception {
         client.connect(PeerAddressResolver.endpoint(there)).get(20, TimeUnit.SECONDS);
         assertThat(client.checkConnection(PeerAddressResolver.endpoint(there))).isTrue();
         assertThat(ask(client, there)).isInstanceOf(PeerRpcResponse.class);
     }
 
-    private void assertNotReached(PeerClient client, NodeAddress there) throws Exception {
+    private void assertNotReached(PeerClient client, HostPort there) throws Exception {
         client.connect(PeerAddressResolver.endpoint(there)).get(20, TimeUnit.SECONDS);
         await().until(() -> !client.checkConnection(PeerAddressResolver.endpoint(there)));
         assertRejected(client, there);
     }
 
-    private static void assertRejected(PeerClient client, NodeAddress there) {
+    private static void assertRejected(PeerClient client, HostPort there) {
         assertThatExceptionOfType(RemotingException.class).isThrownBy(() -> ask(client, there));
     }
 
-    private static Object ask(PeerClient client, NodeAddress there) throws Exception {
+    private static Object ask(PeerClient client, HostPort there) throws Exception {
         CompletableFuture<Object> answer = new CompletableFuture<>();
         PeerRpcRequest request = new PeerRpcRequest(CLUSTER, new byte[] {1});
         client.invokeAsync(
@@ -235,8 +235,8 @@ final class PeerTlsTest {
         return client;
     }
 
-    private NodeAddress serve(Optional<ListenerTls> tls) throws IOException {
-        NodeAddress address = TestGroup.freeAddress();
+    private HostPort serve(Optional<ListenerTls> tls) throws IOException {
+        HostPort address = TestGroup.freeAddress();
         PeerServer server = new PeerServer(
                 PeerAddressResolver.endpoint(address),
                 tls,

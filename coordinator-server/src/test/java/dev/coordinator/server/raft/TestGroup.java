@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -36,7 +36,7 @@ final class TestGroup implements AutoCloseable {
     private final String clusterId = UUID.randomUUID().toString();
     private final Path root;
     private final long snapshotEntries;
-    private final Map<NodeId, NodeAddress> members = new LinkedHashMap<>();
+    private final Map<NodeId, HostPort> members = new LinkedHashMap<>();
     private final Map<NodeId, RaftNode> running = new ConcurrentHashMap<>();
     private final Map<NodeId, RecordingStateMachine> recordingStateMachines = new ConcurrentHashMap<>();
     private final Map<NodeId, String> stopped = new ConcurrentHashMap<>();
@@ -82,8 +82,8 @@ final class TestGroup implements AutoCloseable {
         return group;
     }
 
-    static NodeAddress freeAddress() {
-        return new NodeAddress("127.0.0.1", FreePorts.draw());
+    static HostPort freeAddress() {
+        return new HostPort("127.0.0.1", FreePorts.draw());
     }
 
     String clusterId() {
@@ -95,7 +95,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** Adds a member that this group doesn't start. */
-    void addStranger(String name, NodeAddress address) {
+    void addStranger(String name, HostPort address) {
         members.put(new NodeId(name), address);
     }
 
@@ -142,8 +142,8 @@ final class TestGroup implements AutoCloseable {
                         .map(each -> new ClusterMember(
                                 each.getKey(),
                                 StorageId.FIRST,
-                                new NodeAddress("127.0.0.2", each.getValue().port()),
-                                new NodeAddress(
+                                new HostPort("127.0.0.2", each.getValue().port()),
+                                new HostPort(
                                         each.getValue().host(), each.getValue().port()),
                                 MemberState.MEMBER))
                         .toList()));
@@ -161,7 +161,7 @@ final class TestGroup implements AutoCloseable {
         running.keySet().parallelStream().forEach(this::stop);
     }
 
-    NodeAddress address(NodeId node) {
+    HostPort address(NodeId node) {
         return Optional.ofNullable(members.get(node)).orElseThrow();
     }
 

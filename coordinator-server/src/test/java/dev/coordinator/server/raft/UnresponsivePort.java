@@ -1,6 +1,6 @@
 package dev.coordinator.server.raft;
 
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,8 +36,8 @@ final class UnresponsivePort implements AutoCloseable {
         }
     }
 
-    NodeAddress address() {
-        return new NodeAddress("127.0.0.1", listening.getLocalPort());
+    HostPort address() {
+        return new HostPort("127.0.0.1", listening.getLocalPort());
     }
 
     @Override

@@ -3,11 +3,11 @@ package dev.coordinator.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.Command.ReportedEpoch;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.server.lease.Requester;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,7 @@ final class AdmissionPolicyTest {
     private static final Command STANDBY = PipelineFixture.renewal(ReportedEpoch.NONE);
     private static final Command PRIMARY = PipelineFixture.renewal(new ReportedEpoch.Claimed(1));
     private static final Command OPERATOR =
-            new Command.SetPoolSettings(new PoolName("p"), SettingsOverrides.NONE, Actor.NONE);
+            new Command.SetPoolSettings(new PoolName("p"), SettingsOverrides.NONE, Requester.NONE);
     private static final List<Command> IN_ORDER = List.of(READ, IN_FULL, STANDBY, PRIMARY);
 
     private static final CommandQueue.QueueUsage NOTHING = waiting(0, 0);

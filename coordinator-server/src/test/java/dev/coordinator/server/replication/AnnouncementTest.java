@@ -3,7 +3,6 @@ package dev.coordinator.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Command;
@@ -13,6 +12,7 @@ import dev.coordinator.server.lease.InstanceAttributes;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
@@ -51,7 +51,7 @@ final class AnnouncementTest {
         holdersWithASuccessor(1);
 
         leader.submit(new Command.Operate(
-                P, new Operation.Failover(Optional.empty(), true), new Actor("ann", "the machine is off")));
+                P, new Operation.Failover(Optional.empty(), true), new Requester("ann", "the machine is off")));
         leader.log.commitAll(leader.replica);
 
         assertThat(announced().changes())

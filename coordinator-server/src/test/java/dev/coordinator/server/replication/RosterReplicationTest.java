@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
@@ -15,6 +14,7 @@ import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
@@ -161,8 +161,8 @@ final class RosterReplicationTest {
         return new ClusterMember(
                 new NodeId("n" + number),
                 StorageId.FIRST,
-                new NodeAddress("127.0.0.1", 7000 + number),
-                new NodeAddress("127.0.0.1", 8000 + number),
+                new HostPort("127.0.0.1", 7000 + number),
+                new HostPort("127.0.0.1", 8000 + number),
                 MemberState.MEMBER);
     }
 

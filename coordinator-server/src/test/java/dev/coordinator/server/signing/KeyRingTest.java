@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
@@ -139,8 +139,8 @@ final class KeyRingTest {
     }
 
     private static Roster nodes(NodeId only) {
-        NodeAddress api = new NodeAddress("a.example", 1);
-        NodeAddress raft = new NodeAddress("a.example", 2);
+        HostPort api = new HostPort("a.example", 1);
+        HostPort raft = new HostPort("a.example", 2);
         return new Roster(1, List.of(new ClusterMember(only, StorageId.FIRST, api, raft, MemberState.MEMBER)));
     }
 

@@ -1,12 +1,12 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.IncarnationId;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.StateSnapshot.Eviction;
 import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 @FunctionalInterface
 interface OperatorAction {
 
-    Actor WHO = new Actor("someone", "the simulation");
+    Requester WHO = new Requester("someone", "the simulation");
 
     List<OperatorAction> ALL = List.of(
             OperatorAction::otherSettings,

@@ -1,12 +1,12 @@
 package dev.coordinator.server.webhook;
 
 import dev.coordinator.server.config.WebhookSettings;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox;
@@ -133,7 +133,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
         return new Change(
                 new PoolName(pool),
                 ChangeKind.PAUSED,
-                new Trigger(ChangeCause.NONE, Actor.NONE, 0),
+                new Trigger(ChangeCause.NONE, Requester.NONE, 0),
                 Optional.empty(),
                 Optional.empty(),
                 0,

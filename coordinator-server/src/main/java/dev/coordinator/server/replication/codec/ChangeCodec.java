@@ -55,7 +55,7 @@ final class ChangeCodec {
         dev.coordinator.journal.v1.Trigger.Builder out = dev.coordinator.journal.v1.Trigger.newBuilder()
                 .setCause(CodecSupport.ordinal(trigger.cause()))
                 .setMissedCheckIns(trigger.missedCheckIns());
-        OperatorActionCodec.encode(trigger.actor(), out::setActor);
+        OperatorActionCodec.encode(trigger.requester(), out::setActor);
         return out.build();
     }
 

@@ -92,7 +92,7 @@ final class CommandCodec {
         SetPoolSettings.Builder out = SetPoolSettings.newBuilder()
                 .setPool(set.pool().value())
                 .setSettings(SettingsCodec.encode(set.overrides()));
-        OperatorActionCodec.encode(set.actor(), out::setActor);
+        OperatorActionCodec.encode(set.requester(), out::setActor);
         return out.build();
     }
 
@@ -174,7 +174,13 @@ final class CommandCodec {
         if (reportedEpoch instanceof ReportedEpoch.Claimed claimed) {
             return claimed.number() + 1;
         }
-        return reportedEpoch instanceof ReportedEpoch.None ? 1 : 0;
+        if (reportedEpoch instanceof ReportedEpoch.None) {
+            return 1;
+        }
+        if (reportedEpoch instanceof ReportedEpoch.Unspecified) {
+            return 0;
+        }
+        throw new IllegalStateException("unknown case: " + reportedEpoch);
     }
 
     private static ReportedEpoch reportedEpoch(long plusOne) {
@@ -188,7 +194,7 @@ final class CommandCodec {
 
         static Operate encode(Command.Operate operate) {
             Operate.Builder out = Operate.newBuilder().setPool(operate.pool().value());
-            OperatorActionCodec.encode(operate.actor(), out::setActor);
+            OperatorActionCodec.encode(operate.requester(), out::setActor);
             encode(operate.operation(), out);
             return out.build();
         }

@@ -22,6 +22,8 @@ final class KeyCodec {
             keys.setOffered(encode(proposed.key()));
         } else if (news instanceof KeyUpdate.Rotation rotation) {
             keys.getRotationBuilder().setRevoke(rotation.revoke());
+        } else {
+            throw new IllegalStateException("unknown case: " + news);
         }
     }
 

@@ -61,10 +61,10 @@ public final class LogEntryCodec {
         if (command instanceof Command.CheckIn checkIn && !InstanceCodec.isEncodable(checkIn.attributes())) {
             throw notEncodable("the address, the reason or a label of instance " + checkIn.instance());
         }
-        if (command instanceof Command.SetPoolSettings set && !OperatorActionCodec.isEncodable(set.actor())) {
+        if (command instanceof Command.SetPoolSettings set && !OperatorActionCodec.isEncodable(set.requester())) {
             throw notEncodable("the requester's name or comment for the settings of pool " + set.pool());
         }
-        if (command instanceof Command.Operate operate && !OperatorActionCodec.isEncodable(operate.actor())) {
+        if (command instanceof Command.Operate operate && !OperatorActionCodec.isEncodable(operate.requester())) {
             throw notEncodable("the requester's name or comment for an operation on pool " + operate.pool());
         }
     }

@@ -1,9 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.IncarnationId;
 import dev.coordinator.server.lease.InstanceId;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.StateSnapshot.Eviction;
 import dev.coordinator.server.lease.StateSnapshot.ScheduledSwitchover;
 import dev.coordinator.server.lease.StateSnapshot.Suspension;
@@ -18,24 +18,24 @@ final class OperatorActionCodec {
     private OperatorActionCodec() {}
 
     /** Passes the message to {@code out}, unless there is no requester. */
-    static void encode(Actor actor, Consumer<dev.coordinator.journal.v1.Actor> out) {
-        if (!actor.equals(Actor.NONE)) {
+    static void encode(Requester requester, Consumer<dev.coordinator.journal.v1.Actor> out) {
+        if (!requester.equals(Requester.NONE)) {
             out.accept(dev.coordinator.journal.v1.Actor.newBuilder()
-                    .setName(actor.name())
-                    .setComment(actor.comment())
+                    .setName(requester.name())
+                    .setComment(requester.comment())
                     .build());
         }
     }
 
-    static Actor decode(dev.coordinator.journal.v1.Actor in) {
-        return new Actor(in.getName(), in.getComment());
+    static Requester decode(dev.coordinator.journal.v1.Actor in) {
+        return new Requester(in.getName(), in.getComment());
     }
 
     static dev.coordinator.journal.v1.Suspension encode(Suspension suspension) {
         dev.coordinator.journal.v1.Suspension.Builder out =
                 dev.coordinator.journal.v1.Suspension.newBuilder().setSinceWallMs(suspension.sinceWallMillis());
         CodecSupport.setUnlessNever(suspension.until(), out::setUntilMs);
-        encode(suspension.actor(), out::setActor);
+        encode(suspension.requester(), out::setActor);
         return out.build();
     }
 
@@ -49,7 +49,7 @@ final class OperatorActionCodec {
                 .setIncarnation(eviction.incarnation().bits())
                 .setAtMs(eviction.at().millis())
                 .setWallMs(eviction.wallMillis());
-        encode(eviction.actor(), out::setActor);
+        encode(eviction.requester(), out::setActor);
         return out.build();
     }
 
@@ -67,7 +67,7 @@ final class OperatorActionCodec {
                 .setDueMs(scheduledSwitchover.due().millis())
                 .setAtWallMs(scheduledSwitchover.atWallMillis())
                 .setSinceWallMs(scheduledSwitchover.sinceWallMillis());
-        encode(scheduledSwitchover.actor(), out::setActor);
+        encode(scheduledSwitchover.requester(), out::setActor);
         return out.build();
     }
 
@@ -81,7 +81,7 @@ final class OperatorActionCodec {
     }
 
     /** Whether name and comment are valid Unicode, so that decoding returns the same text. */
-    static boolean isEncodable(Actor actor) {
-        return CodecSupport.isWellFormed(actor.name()) && CodecSupport.isWellFormed(actor.comment());
+    static boolean isEncodable(Requester requester) {
+        return CodecSupport.isWellFormed(requester.name()) && CodecSupport.isWellFormed(requester.comment());
     }
 }

@@ -1,20 +1,19 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.journal.v1.Actor;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.journal.v1.ImageHeader;
 import dev.coordinator.journal.v1.RecordedNodeChange;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.lease.Requester;
 import java.util.Optional;
 
 /** Nodes of the cluster ↔ protobuf messages. */
@@ -71,10 +70,7 @@ final class RosterCodec {
         dev.coordinator.journal.v1.NodeChange.Builder out = dev.coordinator.journal.v1.NodeChange.newBuilder()
                 .setKind(CodecSupport.ordinal(change.kind()))
                 .setMember(encode(change.member()));
-        Requester requester = change.requester();
-        if (!requester.equals(Requester.NONE)) {
-            out.setRequester(Actor.newBuilder().setName(requester.name()).setComment(requester.comment()));
-        }
+        OperatorActionCodec.encode(change.requester(), out::setRequester);
         return out.build();
     }
 
@@ -82,7 +78,7 @@ final class RosterCodec {
         return new NodeChange(
                 CodecSupport.enumConstant(NodeChange.Kind.values(), in.getKind()),
                 decode(in.getMember()),
-                new Requester(in.getRequester().getName(), in.getRequester().getComment()));
+                OperatorActionCodec.decode(in.getRequester()));
     }
 
     /** Whether name and comment are valid Unicode, so that decoding returns the same text. */
@@ -120,14 +116,14 @@ final class RosterCodec {
                 CodecSupport.enumConstant(MemberState.values(), in.getStanding()));
     }
 
-    private static dev.coordinator.journal.v1.Address encode(NodeAddress nodeAddress) {
+    private static dev.coordinator.journal.v1.Address encode(HostPort address) {
         return dev.coordinator.journal.v1.Address.newBuilder()
-                .setHost(nodeAddress.host())
-                .setPort(nodeAddress.port())
+                .setHost(address.host())
+                .setPort(address.port())
                 .build();
     }
 
-    private static NodeAddress decode(dev.coordinator.journal.v1.Address in) {
-        return new NodeAddress(in.getHost(), in.getPort());
+    private static HostPort decode(dev.coordinator.journal.v1.Address in) {
+        return new HostPort(in.getHost(), in.getPort());
     }
 }

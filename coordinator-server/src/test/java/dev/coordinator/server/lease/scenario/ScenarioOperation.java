@@ -1,11 +1,11 @@
 package dev.coordinator.server.lease.scenario;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.server.lease.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,20 +21,20 @@ final class ScenarioOperation {
 
     static Command command(PoolName pool, TokenReader first, List<TokenReader> more) {
         List<TokenReader> clauses = new ArrayList<>(more);
-        Actor actor = new Actor(NAME, comment(clauses));
+        Requester requester = new Requester(NAME, comment(clauses));
         if (first.accept("sets")) {
             SettingsOverrides change = Setting.of(first);
             for (TokenReader clause : clauses) {
                 change = Setting.of(clause).over(change);
             }
-            return new Command.SetPoolSettings(pool, change, actor);
+            return new Command.SetPoolSettings(pool, change, requester);
         }
         if (!clauses.isEmpty()) {
             throw clauses.get(0).unknown();
         }
         Operation operation = operation(first);
         first.end();
-        return new Command.Operate(pool, operation, actor);
+        return new Command.Operate(pool, operation, requester);
     }
 
     private static String comment(List<TokenReader> clauses) {

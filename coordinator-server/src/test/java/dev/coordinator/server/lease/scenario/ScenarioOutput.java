@@ -131,11 +131,11 @@ final class ScenarioOutput {
     /** The cause, the operator with the reason, and missed check-ins. */
     private static String trigger(Trigger trigger) {
         List<String> parts = new ArrayList<>();
-        String comment = trigger.actor().comment();
+        String comment = trigger.requester().comment();
         if (trigger.cause() != ChangeCause.NONE || !comment.isEmpty()) {
-            String by = trigger.actor().name().isEmpty()
+            String by = trigger.requester().name().isEmpty()
                     ? ""
-                    : " by " + trigger.actor().name();
+                    : " by " + trigger.requester().name();
             String cause = trigger.cause() == ChangeCause.NONE ? "" : words(trigger.cause()) + by;
             parts.add(cause + (cause.isEmpty() || comment.isEmpty() ? "" : ": ") + comment);
         }

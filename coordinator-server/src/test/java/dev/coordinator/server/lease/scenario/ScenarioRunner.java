@@ -2,7 +2,6 @@ package dev.coordinator.server.lease.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.CommandResult;
@@ -12,6 +11,7 @@ import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolView;
 import dev.coordinator.server.lease.Recovery;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.StateSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +137,7 @@ final class ScenarioRunner {
         long wall = tokenReader.accept("by", "a", "clock", "at") ? tokenReader.span("a time") : now;
         boolean unsafeNow = tokenReader.accept("unsafe", "now");
         tokenReader.end();
-        Actor operator = new Actor(ScenarioOperation.NAME, "");
+        Requester operator = new Requester(ScenarioOperation.NAME, "");
         List<Violation> violations = scenarioCluster.recover(stored, new Recovery(wall, floor, unsafeNow, operator));
         if (!violations.isEmpty()) {
             return List.of(ScenarioOutput.refusal(violations));

@@ -19,7 +19,6 @@ import dev.coordinator.journal.v1.Renewals;
 import dev.coordinator.journal.v1.Run;
 import dev.coordinator.journal.v1.Settings;
 import dev.coordinator.journal.v1.Trigger;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.Command.ReportedEpoch;
@@ -28,6 +27,7 @@ import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
 import dev.coordinator.server.lease.RenewalHandle;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -179,18 +179,18 @@ final class DamagedBytesTest {
     @Test
     void unpairedSurrogateOfAnOperatorIsRejected() {
         PoolName pool = new PoolName("p");
-        Actor nameless = new Actor("\uD83D", "");
-        Actor wordless = new Actor("", "\uDE42 typed twice");
-        Actor exact = new Actor("größer", "🙂");
+        Requester nameless = new Requester("\uD83D", "");
+        Requester wordless = new Requester("", "\uDE42 typed twice");
+        Requester exact = new Requester("größer", "🙂");
 
-        for (Actor actor : List.of(nameless, wordless)) {
+        for (Requester requester : List.of(nameless, wordless)) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() ->
-                            LogEntryCodec.requireEncodable(new Command.Operate(pool, new Operation.Resume(), actor)))
+                    .isThrownBy(() -> LogEntryCodec.requireEncodable(
+                            new Command.Operate(pool, new Operation.Resume(), requester)))
                     .withMessageContaining("a lone surrogate");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> LogEntryCodec.requireEncodable(
-                            new Command.SetPoolSettings(pool, SettingsOverrides.NONE, actor)))
+                            new Command.SetPoolSettings(pool, SettingsOverrides.NONE, requester)))
                     .withMessageContaining("a lone surrogate");
         }
         assertThatNoException()

@@ -2,16 +2,14 @@ package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
@@ -41,6 +39,7 @@ import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
 import dev.coordinator.server.lease.PoolView.PrimaryView;
 import dev.coordinator.server.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.server.lease.RenewalHandle;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.lease.Role.RoleReason;
 import dev.coordinator.server.lease.RulesVersion;
@@ -79,13 +78,13 @@ final class FixedValues {
     private static final InstanceId C = new InstanceId("c");
     private static final IncarnationId RUN = new IncarnationId(0x1122334455667788L);
     private static final IncarnationId DEAD = new IncarnationId(-2);
-    private static final Actor ACTOR = new Actor("ops", "größeres Update");
+    private static final Requester ACTOR = new Requester("ops", "größeres Update");
     private static final InstanceAttributes PROFILE = new InstanceAttributes(
             true, "", -3, "10.0.0.1:80", labels(), Info.of("{}".getBytes(StandardCharsets.UTF_8)));
     private static final IncarnationInfo OWNER = new IncarnationInfo(RUN, "10.0.0.1:80");
     private static final IncarnationInfo OTHER = new IncarnationInfo(DEAD, "10.0.0.2:80");
     static final Trigger TRIGGER = new Trigger(ChangeCause.EXPIRED, ACTOR, 4);
-    static final Trigger PLAIN_TRIGGER = new Trigger(ChangeCause.FIRST, Actor.NONE, 0);
+    static final Trigger PLAIN_TRIGGER = new Trigger(ChangeCause.FIRST, Requester.NONE, 0);
 
     private FixedValues() {}
 
@@ -102,14 +101,14 @@ final class FixedValues {
                     new ClusterMember(
                             new NodeId("n1"),
                             StorageId.FIRST,
-                            new NodeAddress("n1.example.net", 7400),
-                            new NodeAddress("10.0.0.1", 7401),
+                            new HostPort("n1.example.net", 7400),
+                            new HostPort("10.0.0.1", 7401),
                             MemberState.MEMBER),
                     new ClusterMember(
                             new NodeId("n2"),
                             new StorageId(1_234_567_890),
-                            new NodeAddress("2001:db8::2", 7400),
-                            new NodeAddress("n2", 7401),
+                            new HostPort("2001:db8::2", 7400),
+                            new HostPort("n2", 7401),
                             MemberState.LEAVING)));
 
     static LogEntry everyCommand() {
@@ -130,7 +129,7 @@ final class FixedValues {
                 new EntryTimestamp(new ClusterTime(5_000), WALL),
                 List.of(
                         new Command.SetPoolSettings(POOL, everySetting(), ACTOR),
-                        new Command.SetPoolSettings(POOL, SettingsOverrides.NONE, Actor.NONE),
+                        new Command.SetPoolSettings(POOL, SettingsOverrides.NONE, Requester.NONE),
                         checkIn,
                         new Command.Renewal(new RenewalHandle(1), 2, new ReportedEpoch.Claimed(1)),
                         new Command.Renewal(new RenewalHandle(99), 3, ReportedEpoch.UNSPECIFIED),
@@ -149,7 +148,7 @@ final class FixedValues {
                         operate(new Operation.Cordon(A, OptionalLong.of(30_000))),
                         operate(new Operation.Cordon(A, OptionalLong.empty())),
                         operate(new Operation.Uncordon(A)),
-                        new Command.Operate(POOL, new Operation.Delete(), Actor.NONE),
+                        new Command.Operate(POOL, new Operation.Delete(), Requester.NONE),
                         operate(new Operation.Evict(A, Optional.of(RUN))),
                         operate(new Operation.Evict(A, Optional.empty())),
                         operate(new Operation.Schedule(Optional.of(B), WALL + 60_000)),
@@ -163,8 +162,8 @@ final class FixedValues {
             new ClusterMember(
                     new NodeId("n2"),
                     new StorageId(1_234_567_890),
-                    new NodeAddress("2001:db8::2", 7400),
-                    new NodeAddress("n2", 7401),
+                    new HostPort("2001:db8::2", 7400),
+                    new HostPort("n2", 7401),
                     MemberState.JOINING),
             new Requester("ops from 10.0.0.9", "größere Platte"));
 
@@ -412,7 +411,7 @@ final class FixedValues {
                 0,
                 0,
                 Liveness.LEFT,
-                Optional.of(new Suspension(ClusterTime.NEVER, WALL + 9, Actor.NONE)),
+                Optional.of(new Suspension(ClusterTime.NEVER, WALL + 9, Requester.NONE)),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -2,16 +2,14 @@ package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.NodeAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.NodeChange.Requester;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
@@ -34,6 +32,7 @@ import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
 import dev.coordinator.server.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.server.lease.RenewalHandle;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.lease.StateSnapshot.ChallengedIncarnation;
@@ -89,8 +88,8 @@ public final class RandomValues {
             case 0 -> checkIn();
             case 1 -> leave();
             case 2 -> new Command.Barrier();
-            case 3 -> new Command.SetPoolSettings(pool(), settings(), actor());
-            case 4 -> new Command.Operate(pool(), operation(), actor());
+            case 3 -> new Command.SetPoolSettings(pool(), settings(), requester());
+            case 4 -> new Command.Operate(pool(), operation(), requester());
             case 5 -> new Command.RaiseRules(any(RulesVersion.class));
             default -> new Command.Renewal(handle(), random.nextLong(), holding());
         };
@@ -112,8 +111,8 @@ public final class RandomValues {
         };
     }
 
-    private Actor actor() {
-        return random.nextInt(3) == 0 ? Actor.NONE : new Actor(text(), text());
+    private Requester requester() {
+        return random.nextInt(3) == 0 ? Requester.NONE : new Requester(text(), text());
     }
 
     private Command checkIn() {
@@ -151,8 +150,8 @@ public final class RandomValues {
         for (int i = 0; i < random.nextInt(Roster.MAX_MEMBERS); i++) {
             NodeId id = new NodeId("n" + i);
             MemberState memberState = i == changing ? any(MemberState.class) : MemberState.MEMBER;
-            NodeAddress api = new NodeAddress("host" + i, 1 + random.nextInt(65_535));
-            NodeAddress raft = new NodeAddress("10.0.0." + i, 1 + random.nextInt(65_535));
+            HostPort api = new HostPort("host" + i, 1 + random.nextInt(65_535));
+            HostPort raft = new HostPort("10.0.0." + i, 1 + random.nextInt(65_535));
             clusterMembers.put(id, new ClusterMember(id, StorageId.random(random), api, raft, memberState));
         }
         return new Roster(1 + (positive() >>> 1), clusterMembers.values());
@@ -163,12 +162,13 @@ public final class RandomValues {
     }
 
     private NodeChange nodeChange() {
-        NodeAddress api = new NodeAddress("host", 1 + random.nextInt(65_535));
-        NodeAddress raft = new NodeAddress("10.0.0.9", 1 + random.nextInt(65_535));
+        HostPort api = new HostPort("host", 1 + random.nextInt(65_535));
+        HostPort raft = new HostPort("10.0.0.9", 1 + random.nextInt(65_535));
         ClusterMember clusterMember =
                 new ClusterMember(new NodeId("n9"), StorageId.random(random), api, raft, any(MemberState.class));
-        Actor actor = actor();
-        return new NodeChange(any(NodeChange.Kind.class), clusterMember, new Requester(actor.name(), actor.comment()));
+        Requester requester = requester();
+        return new NodeChange(
+                any(NodeChange.Kind.class), clusterMember, new Requester(requester.name(), requester.comment()));
     }
 
     private RecordedChange recorded() {
@@ -208,9 +208,9 @@ public final class RandomValues {
                 leaseState(),
                 maybe(this::instance),
                 time(),
-                maybe(() -> new Suspension(time(), random.nextLong(), actor())),
+                maybe(() -> new Suspension(time(), random.nextLong(), requester())),
                 maybe(() -> new ScheduledSwitchover(
-                        maybe(this::instance), time(), random.nextLong(), random.nextLong(), actor())),
+                        maybe(this::instance), time(), random.nextLong(), random.nextLong(), requester())),
                 time(),
                 list(3, this::dualClaim),
                 list(6, () -> change(name)),
@@ -236,7 +236,7 @@ public final class RandomValues {
     }
 
     private Trigger trigger() {
-        return new Trigger(any(ChangeCause.class), actor(), random.nextInt());
+        return new Trigger(any(ChangeCause.class), requester(), random.nextInt());
     }
 
     private DualClaim dualClaim() {
@@ -282,9 +282,9 @@ public final class RandomValues {
                 positive(),
                 positive(),
                 any(Liveness.class),
-                maybe(() -> new Suspension(time(), random.nextLong(), actor())),
+                maybe(() -> new Suspension(time(), random.nextLong(), requester())),
                 maybe(() -> new DuplicateId(incarnationInfo(), incarnationInfo(), random.nextLong())),
-                maybe(() -> new Eviction(incarnation(), time(), random.nextLong(), actor())));
+                maybe(() -> new Eviction(incarnation(), time(), random.nextLong(), requester())));
     }
 
     InstanceAttributes instanceAttributes() {

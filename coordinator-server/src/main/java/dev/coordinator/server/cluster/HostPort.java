@@ -1,6 +1,5 @@
-package dev.coordinator.server.config;
+package dev.coordinator.server.cluster;
 
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
 import java.net.InetAddress;
 import java.net.URL;
 import java.net.UnknownHostException;
@@ -12,13 +11,16 @@ import java.util.regex.Pattern;
 /**
  * TCP address: a host name, an IPv4 or an IPv6 address, and a port. Does not resolve names.
  *
- * @param host in lower case; an IPv6 address without brackets, optionally with a zone: {@code fe80::1%eth0}
+ * @param host 1 to 255 characters; an IPv6 address without brackets, optionally with a zone: {@code fe80::1%eth0}
  * @param port 1 to 65535
  */
 public record HostPort(String host, int port) {
 
+    /** Wider than {@link #parse} allows, because rosters may contain such hosts. */
+    private static final Pattern STORED_HOST = Pattern.compile("[!-~&&[^/\\[\\],@?#]]{1,255}");
+
     private static final int MAX_NAME = 253;
-    private static final int LAST_PORT = 65535;
+    private static final int MAX_PORT = 65535;
     private static final Pattern WHOLE = Pattern.compile("(?:\\[([^\\[\\]]+)\\]|([^\\[\\]:]+)):(\\d{1,5})");
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]([a-z0-9._-]*[a-z0-9_])?");
     private static final Pattern NUMERIC = Pattern.compile("[0-9.]+");
@@ -29,16 +31,15 @@ public record HostPort(String host, int port) {
     private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://.*");
 
     public HostPort {
-        host = lowerCase(host);
-        if (!isHost(host)) {
-            throw new IllegalArgumentException("must be a host name or an IP address, not " + QuotedText.of(host));
+        if (!STORED_HOST.matcher(host).matches()) {
+            throw new IllegalArgumentException("a host must be a name or an IP address, not \"" + host + "\"");
         }
         if (!isPort(port)) {
             throw new IllegalArgumentException("a port must be from 1 to 65535, not " + port);
         }
     }
 
-    /** Parses {@code host:port}, with an IPv6 address in brackets; empty if {@code text} is anything else. */
+    /** Parses {@code host:port}, with an IPv6 address in brackets, to lower case; empty if {@code text} is anything else. */
     public static Optional<HostPort> parse(String text) {
         Matcher matcher = WHOLE.matcher(lowerCase(text));
         if (!matcher.matches()) {
@@ -51,8 +52,24 @@ public record HostPort(String host, int port) {
         return good ? Optional.of(new HostPort(host, port)) : Optional.empty();
     }
 
+    /**
+     * Parses an address for the roster, which keeps the host as the operator wrote it.
+     *
+     * @throws IllegalArgumentException if it is not {@code host:port}
+     */
+    public static HostPort parseVerbatim(String text) {
+        int colon = text.lastIndexOf(':');
+        String host = text.substring(0, Math.max(0, colon));
+        boolean bracketed = host.startsWith("[") && host.endsWith("]");
+        if (host.isEmpty() || (!bracketed && host.contains(":"))) {
+            throw new IllegalArgumentException("an address must be host:port or [ipv6]:port, not \"" + text + "\"");
+        }
+        return new HostPort(
+                bracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(text.substring(colon + 1)));
+    }
+
     /** Explains why {@code text} is not an address, if it is a common mistake. */
-    static Optional<String> mistake(String text) {
+    public static Optional<String> mistake(String text) {
         if (URL.matcher(text).matches()) {
             return Optional.of(
                     "remove " + text.substring(0, text.indexOf("://") + 3) + " and everything after the port");
@@ -95,7 +112,7 @@ public record HostPort(String host, int port) {
     }
 
     private Optional<InetAddress> literal() {
-        return IPV4.matcher(host).matches() || host.contains(":") ? resolved(withoutZone(host)) : Optional.empty();
+        return IPV4.matcher(host).matches() || isIpv6(host) ? resolved(withoutZone(host)) : Optional.empty();
     }
 
     /** The JDK accepts a zone only if this machine has that interface. */
@@ -115,7 +132,7 @@ public record HostPort(String host, int port) {
     }
 
     private static boolean isPort(int port) {
-        return port >= 1 && port <= LAST_PORT;
+        return port >= 1 && port <= MAX_PORT;
     }
 
     private static boolean isIpv6(String host) {
