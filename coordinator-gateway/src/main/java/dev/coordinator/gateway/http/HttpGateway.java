@@ -166,26 +166,26 @@ public final class HttpGateway {
     }
 
     /** @param tlsFrontend adds its handlers to each new connection first */
-    private void listen(TcpListenAddress place, TlsFrontend tlsFrontend) throws IOException {
+    private void listen(TcpListenAddress listenAddress, TlsFrontend tlsFrontend) throws IOException {
         try {
             bind(
                     server(loops.tcpServerChannels(acceptLimiter), tlsFrontend)
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true),
-                    place.address());
+                    listenAddress.address());
         } catch (IOException e) {
-            throw new IOException("can't listen for HTTP on " + place + ": " + e.getMessage(), e);
+            throw new IOException("can't listen for HTTP on " + listenAddress + ": " + e.getMessage(), e);
         }
     }
 
-    private void listen(UnixListenAddress place) throws IOException {
+    private void listen(UnixListenAddress listenAddress) throws IOException {
         try {
-            UnixSocketFile file = UnixSocketFile.prepare(place);
+            UnixSocketFile file = UnixSocketFile.prepare(listenAddress);
             socketFiles.add(file);
             bind(server(loops.unixServerChannels(acceptLimiter), TlsFrontend.NONE), loops.bindAddress(file));
             file.publish();
         } catch (IOException e) {
-            throw new IOException("can't listen for HTTP on " + place + ": " + e.getMessage(), e);
+            throw new IOException("can't listen for HTTP on " + listenAddress + ": " + e.getMessage(), e);
         }
     }
 

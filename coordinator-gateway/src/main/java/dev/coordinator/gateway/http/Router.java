@@ -19,15 +19,16 @@ final class Router {
     private static final int MAX_COMPARED_CHARACTERS = 32;
     private static final int MISSING_PART_COST = 6;
 
-    private record Key(int parts, String verb) {}
+    private record PathShape(int parts, String verb) {}
 
     private final List<Route> all;
-    private final Map<Key, List<Route>> byShape = new HashMap<>();
+    private final Map<PathShape, List<Route>> byShape = new HashMap<>();
 
     Router(List<Route> all) {
         this.all = List.copyOf(all);
         for (Route route : all) {
-            Key key = new Key(route.path().parts().size(), route.path().verb());
+            PathShape key =
+                    new PathShape(route.path().parts().size(), route.path().verb());
             byShape.computeIfAbsent(key, any -> new ArrayList<>()).add(route);
         }
     }
@@ -83,7 +84,7 @@ final class Router {
     }
 
     private List<Route> sameShape(RequestTarget requestTarget) {
-        return byShape.getOrDefault(new Key(requestTarget.parts().size(), requestTarget.verb()), List.of());
+        return byShape.getOrDefault(new PathShape(requestTarget.parts().size(), requestTarget.verb()), List.of());
     }
 
     private String unknownRoute(HttpMethod method, RequestTarget requestTarget) {

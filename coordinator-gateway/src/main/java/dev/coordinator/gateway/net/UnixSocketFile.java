@@ -37,8 +37,8 @@ public final class UnixSocketFile {
     private final Path privateDirectory;
     private @Nullable Object fileKey;
 
-    private UnixSocketFile(UnixListenAddress place, Path made) {
-        this.address = place;
+    private UnixSocketFile(UnixListenAddress listenAddress, Path made) {
+        this.address = listenAddress;
         this.privateDirectory = made;
     }
 
@@ -47,15 +47,15 @@ public final class UnixSocketFile {
      *
      * @throws IOException if the path is too long, or is taken by another file or by a socket that another process uses
      */
-    public static UnixSocketFile prepare(UnixListenAddress place) throws IOException {
-        Path path = place.path().toAbsolutePath();
+    public static UnixSocketFile prepare(UnixListenAddress listenAddress) throws IOException {
+        Path path = listenAddress.path().toAbsolutePath();
         Path folder = Objects.requireNonNull(path.getParent(), "a file has a folder");
         if (!Files.isDirectory(folder)) {
             throw new IOException("this directory does not exist: " + folder);
         }
         removeStale(path);
         Path made = Files.createTempDirectory(folder, ".s", PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-        UnixSocketFile file = new UnixSocketFile(new UnixListenAddress(path, place.permissions()), made);
+        UnixSocketFile file = new UnixSocketFile(new UnixListenAddress(path, listenAddress.permissions()), made);
         int bytes = file.bindPath().toString().getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_PATH_BYTES) {
             Files.delete(made);

@@ -130,7 +130,7 @@ final class ApiErrors {
     /** A retry is useless, except after too many failures. */
     static Status unauthenticated(AuthenticationFailure authenticationFailure) {
         String reason = authenticationFailure.reason().name();
-        return authenticationFailure.reason() == AuthenticationFailure.Reason.TOO_MANY_FAILURES
+        return authenticationFailure.reason() == AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES
                 ? withRetryDelay(
                         error(Code.RESOURCE_EXHAUSTED, authenticationFailure.message(), reason, Map.of()), RETRY_MILLIS)
                 : error(Code.UNAUTHENTICATED, authenticationFailure.message(), reason, Map.of())
@@ -174,7 +174,7 @@ final class ApiErrors {
     }
 
     private static Status rejection(CommandResult.Rejected rejected) {
-        Meaning meaning = meaning(rejected.reason());
+        ErrorTemplate meaning = meaning(rejected.reason());
         String reason = rejected.reason().name();
         if (rejected.violations().isEmpty()) {
             return error(meaning.code(), meaning.message(), reason, Map.of()).build();
@@ -199,13 +199,14 @@ final class ApiErrors {
 
     private static Status badRequest(CommandResult.Rejected rejected, String prefix) {
         FieldViolations all = new FieldViolations();
-        rejected.violations().forEach(each -> all.add(prefix + each.field(), each.limit(), new Bare(each.value())));
+        rejected.violations()
+                .forEach(each -> all.add(prefix + each.field(), each.limit(), new UnquotedText(each.value())));
         List<BadRequest.FieldViolation> reported = all.toList();
         return badRequest(rejected.reason().name(), all.summary(), reported);
     }
 
     /** Value that is printed without quotes. */
-    private record Bare(String text) {
+    private record UnquotedText(String text) {
         @Override
         public String toString() {
             return text;
@@ -213,34 +214,35 @@ final class ApiErrors {
     }
 
     /** Canonical code and message of a reason. */
-    private record Meaning(Code code, String message) {}
+    private record ErrorTemplate(Code code, String message) {}
 
-    private static Meaning meaning(RejectionReason reason) {
+    private static ErrorTemplate meaning(RejectionReason reason) {
         return switch (reason) {
-            case STALE_SEQUENCE -> notNow("a later request of this incarnation was already applied");
+            case STALE_SEQUENCE -> failedPrecondition("a later request of this incarnation was already applied");
             case INCARNATION_REQUIRED ->
-                notNow("the instance checks in with an incarnation, so this request needs one too");
-            case WRONG_INCARNATION -> notNow("another incarnation uses this instance id");
-            case WRONG_EPOCH -> notNow("the pool has another epoch by now, or none");
-            case NO_PRIMARY -> notNow("the pool has no primary");
-            case UNFIT_TARGET -> notNow("the target can't become primary");
-            case NO_SUCCESSOR -> notNow("no other instance is live, electable and not cordoned");
-            case POOL_QUIET -> notNow("the cluster was restored a short while ago and grants nothing yet");
-            case POOL_DELETED -> notNow("the pool was deleted, and its last lease has not ended yet");
+                failedPrecondition("the instance checks in with an incarnation, so this request needs one too");
+            case WRONG_INCARNATION -> failedPrecondition("another incarnation uses this instance id");
+            case WRONG_EPOCH -> failedPrecondition("the pool has another epoch by now, or none");
+            case NO_PRIMARY -> failedPrecondition("the pool has no primary");
+            case UNFIT_TARGET -> failedPrecondition("the target can't become primary");
+            case NO_SUCCESSOR -> failedPrecondition("no other instance is live, electable and not cordoned");
+            case POOL_QUIET -> failedPrecondition("the cluster was restored a short while ago and grants nothing yet");
+            case POOL_DELETED -> failedPrecondition("the pool was deleted, and its last lease has not ended yet");
             case NO_HANDOVER ->
-                notNow("there is no handover to call off: the primary must stop because it may not be primary");
-            case UNKNOWN_POOL -> new Meaning(Code.NOT_FOUND, "there is no such pool");
-            case UNKNOWN_INSTANCE -> new Meaning(Code.NOT_FOUND, "the pool has no such instance");
+                failedPrecondition(
+                        "there is no handover to call off: the primary must stop because it may not be primary");
+            case UNKNOWN_POOL -> new ErrorTemplate(Code.NOT_FOUND, "there is no such pool");
+            case UNKNOWN_INSTANCE -> new ErrorTemplate(Code.NOT_FOUND, "the pool has no such instance");
             case UNKNOWN_HANDLE ->
-                new Meaning(Code.NOT_FOUND, "the handle is unknown or no longer valid; send a full check-in");
-            case LIMIT_REACHED -> new Meaning(Code.RESOURCE_EXHAUSTED, "a limit of the cluster is reached");
-            case INVALID_SETTINGS -> new Meaning(Code.INVALID_ARGUMENT, "the settings break a rule");
-            case OUT_OF_RANGE -> new Meaning(Code.INVALID_ARGUMENT, "a number is out of range");
+                new ErrorTemplate(Code.NOT_FOUND, "the handle is unknown or no longer valid; send a full check-in");
+            case LIMIT_REACHED -> new ErrorTemplate(Code.RESOURCE_EXHAUSTED, "a limit of the cluster is reached");
+            case INVALID_SETTINGS -> new ErrorTemplate(Code.INVALID_ARGUMENT, "the settings break a rule");
+            case OUT_OF_RANGE -> new ErrorTemplate(Code.INVALID_ARGUMENT, "a number is out of range");
         };
     }
 
-    private static Meaning notNow(String message) {
-        return new Meaning(Code.FAILED_PRECONDITION, message);
+    private static ErrorTemplate failedPrecondition(String message) {
+        return new ErrorTemplate(Code.FAILED_PRECONDITION, message);
     }
 
     static void close(ServerCall<?, ?> call, Status status) {

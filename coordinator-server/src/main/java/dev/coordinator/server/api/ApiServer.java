@@ -172,7 +172,7 @@ public final class ApiServer {
                             httpLoops,
                             all,
                             localRoutes(pages),
-                            changes.waiters(),
+                            changes.longPolls(),
                             listenerLimits));
         } catch (IOException | RuntimeException e) {
             grpc.kill();
@@ -226,7 +226,7 @@ public final class ApiServer {
         return new ApiServerLoad(
                 leases.sessions(),
                 changes.hub().openWatches(),
-                changes.waiters().count(),
+                changes.longPolls().count(),
                 grpc.connections(),
                 http.map(HttpServer::connections).orElse(0),
                 memoryQuota.reservedBytes());
@@ -303,8 +303,8 @@ public final class ApiServer {
         public void handshakeFailed(String protocol, String from, String why) {
             meter.run();
             if (lineLimiter.tryAcquire(RemoteAddress.quotaKey(from))) {
-                audit.record(new Audit.Entry(
-                        Audit.Kind.UNAUTHENTICATED,
+                audit.record(new Audit.AuditEntry(
+                        Audit.AuditKind.UNAUTHENTICATED,
                         "-",
                         "-",
                         from,

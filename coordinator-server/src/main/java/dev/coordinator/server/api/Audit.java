@@ -10,9 +10,9 @@ public interface Audit {
     /** Discards all entries. */
     Audit NONE = entry -> {};
 
-    void record(Entry entry);
+    void record(AuditEntry entry);
 
-    enum Kind {
+    enum AuditKind {
         /** An operator's request was processed. */
         OPERATION,
         /** An authenticated caller lacks a permission. */
@@ -36,8 +36,8 @@ public interface Audit {
      * @param outcome canonical code, such as OK or PERMISSION_DENIED, or the reason of a failed authentication
      * @param why for people; empty: no details
      */
-    record Entry(
-            Kind kind,
+    record AuditEntry(
+            AuditKind kind,
             String principal,
             String credential,
             String from,

@@ -197,7 +197,7 @@ final class AuthInterceptor {
         }
 
         @Override
-        void over(boolean cancelled) {
+        void onEnd(boolean cancelled) {
             if (libraryStreams.remove(this)) {
                 libraryStreamQuota.release(sender);
             }
@@ -268,16 +268,16 @@ final class AuthInterceptor {
         if (authenticationResult instanceof AuthenticationResult.Authenticated authenticated) {
             return new Validated.Valid<>(new Caller(origin, Optional.of(authenticated.authentication())));
         }
-        AuthenticationFailure failure = ((AuthenticationResult.Rejected) authenticationResult).failure();
+        AuthenticationFailure failure = ((AuthenticationResult.Unauthenticated) authenticationResult).failure();
         auditUnauthenticated(new Caller(origin, Optional.empty()), call, failure);
         return new Validated.Invalid<>(ApiErrors.unauthenticated(failure));
     }
 
     /** Skips the entry if the caller has failed too often: a flood of entries is useless. */
     private void auditUnauthenticated(Caller caller, String call, AuthenticationFailure authenticationFailure) {
-        if (authenticationFailure.reason() != AuthenticationFailure.Reason.TOO_MANY_FAILURES) {
-            audit.record(new Audit.Entry(
-                    Audit.Kind.UNAUTHENTICATED,
+        if (authenticationFailure.reason() != AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES) {
+            audit.record(new Audit.AuditEntry(
+                    Audit.AuditKind.UNAUTHENTICATED,
                     caller.principal(),
                     caller.credentialKind(),
                     caller.origin().address(),
@@ -315,8 +315,8 @@ final class AuthInterceptor {
         }
         Status why = ApiErrors.permissionDenied(caller.principal(), required);
         if (access.orElseThrow().recordDenial(caller.principal(), required.permission())) {
-            audit.record(
-                    auditEntry(Audit.Kind.DENIED, caller, call, required, "", "PERMISSION_DENIED", why.getMessage()));
+            audit.record(auditEntry(
+                    Audit.AuditKind.DENIED, caller, call, required, "", "PERMISSION_DENIED", why.getMessage()));
         }
         return Optional.of(why);
     }
@@ -342,7 +342,7 @@ final class AuthInterceptor {
         }
         String why = Optional.ofNullable(outcome.getDescription()).orElse("");
         audit.record(auditEntry(
-                Audit.Kind.OPERATION,
+                Audit.AuditKind.OPERATION,
                 caller,
                 call,
                 required,
@@ -351,15 +351,15 @@ final class AuthInterceptor {
                 why));
     }
 
-    private static Audit.Entry auditEntry(
-            Audit.Kind kind,
+    private static Audit.AuditEntry auditEntry(
+            Audit.AuditKind kind,
             Caller caller,
             String call,
             RequiredPermission required,
             String request,
             String outcome,
             String why) {
-        return new Audit.Entry(
+        return new Audit.AuditEntry(
                 kind,
                 caller.principal(),
                 caller.credentialKind(),

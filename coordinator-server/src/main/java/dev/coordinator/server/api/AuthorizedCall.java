@@ -101,7 +101,7 @@ final class AuthorizedCall<Q, R> extends EndableCall<Q, R> {
     }
 
     @Override
-    void over(boolean cancelled) {
+    void onEnd(boolean cancelled) {
         authInterceptor.callEnded(this);
         if (cancelled) {
             closing(io.grpc.Status.CANCELLED.withDescription(

@@ -90,8 +90,8 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         open.add(stream);
         queries.read(consistency, LeaseStateMachine::snapshot, new StateReader.ReadCallback<>() {
             @Override
-            public void succeeded(long logIndex, StateSnapshot image) {
-                Backup backup = new Backup(origin(consistency, logIndex), image);
+            public void succeeded(long logIndex, StateSnapshot snapshot) {
+                Backup backup = new Backup(origin(consistency, logIndex), snapshot);
                 try {
                     writers.execute(() -> send(backup, stream));
                 } catch (RejectedExecutionException stopping) {
@@ -110,7 +110,9 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         return new BackupMetadata(
                 settings.clusterId(),
                 settings.self(),
-                consistency == ReadConsistency.STALE ? BackupMetadata.Source.NODE : BackupMetadata.Source.QUORUM,
+                consistency == ReadConsistency.STALE
+                        ? BackupMetadata.BackupOrigin.NODE
+                        : BackupMetadata.BackupOrigin.QUORUM,
                 logIndex,
                 log.get().term(),
                 System.currentTimeMillis(),
@@ -125,7 +127,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
             LOG.info(
                     "event=backup-sent index={} pools={}",
                     backup.metadata().logIndex(),
-                    backup.image().pools().size());
+                    backup.snapshot().pools().size());
         } catch (IOException ended) {
             failure = ApiErrors.nodeStopping();
             LOG.info(

@@ -71,7 +71,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
         return hub;
     }
 
-    LongPolls waiters() {
+    LongPolls longPolls() {
         return longPolls;
     }
 

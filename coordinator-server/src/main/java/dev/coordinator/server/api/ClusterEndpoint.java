@@ -149,7 +149,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
         return response.addAllFindings(NodeFindings.of(response)).build();
     }
 
-    private static AccessRules access(ReloadedFiles.Status status) {
+    private static AccessRules access(ReloadedFiles.ReloadStatus status) {
         AccessRules.Builder rules =
                 AccessRules.newBuilder().setLoadedMs(status.loaded().toEpochMilli());
         status.failure()

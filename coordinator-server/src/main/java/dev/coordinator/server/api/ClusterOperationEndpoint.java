@@ -194,7 +194,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
                 @Override
                 public void applied(boolean inForce) {
                     responder.send(() -> RotateSigningKeysResponse.newBuilder()
-                            .setGeneration(signingContext.rosterHolder().ring().generation())
+                            .setGeneration(signingContext.publicKeys().ring().generation())
                             .build());
                 }
 
@@ -303,7 +303,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
         private static void validateNode(String field, String node, FieldViolations violations) {
             try {
                 new NodeId(node);
-            } catch (IllegalArgumentException misshapen) {
+            } catch (IllegalArgumentException malformed) {
                 violations.add(field, "1 to 64 characters of [A-Za-z0-9._-]", node);
             }
         }
@@ -314,7 +314,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
                 violations.require(!address.isWildcard(), field, ADDRESS, text);
                 violations.require(
                         !ofRaft || address.host().indexOf(':') < 0, field, ADDRESS + ", no IPv6 address", text);
-            } catch (IllegalArgumentException misshapen) {
+            } catch (IllegalArgumentException malformed) {
                 violations.add(field, ADDRESS, text);
             }
         }

@@ -31,15 +31,15 @@ final class ClusterProtoMapper {
 
     /** Converts the nodes with everything that this node knows about them. */
     static List<Node> toProto(ClusterContext nodes) {
-        Optional<Set<NodeId>> heard = nodes.self().reachableVoters();
+        Optional<Set<NodeId>> reachable = nodes.self().reachableVoters();
         Optional<ChangeProgress> changeProgress =
-                heard.isPresent() ? nodes.changeProgress().get() : Optional.empty();
+                reachable.isPresent() ? nodes.changeProgress().get() : Optional.empty();
         Map<NodeId, Long> behind = nodes.peerStatusTracker().lagByNode();
         Map<NodeId, Boolean> contradictions = nodes.peerStatusTracker().divergedNodes();
         return nodes.rosterHolder().current().members().values().stream()
                 .map(member -> {
                     Node.Builder node = node(member);
-                    heard.ifPresent(voters -> node.setWithinReach(voters.contains(member.id())));
+                    reachable.ifPresent(voters -> node.setWithinReach(voters.contains(member.id())));
                     changeProgress
                             .filter(last -> last.node().equals(member.id()))
                             .ifPresent(last -> {
@@ -83,7 +83,7 @@ final class ClusterProtoMapper {
                 .setNodeId(member.id().value())
                 .setApiAddress(member.api().toString())
                 .setRaftAddress(member.raft().toString())
-                .setStanding(toProto(member.withState()));
+                .setStanding(toProto(member.state()));
     }
 
     private static dev.coordinator.v1.NodeStanding toProto(MemberState memberState) {
@@ -97,7 +97,7 @@ final class ClusterProtoMapper {
     static JsonWebKeySet toKeySet(SigningContext signingContext) {
         JsonWebKeySet.Builder set = JsonWebKeySet.newBuilder();
         signingContext
-                .rosterHolder()
+                .publicKeys()
                 .ring()
                 .validAt(signingContext.clock().get())
                 .forEach(key -> set.addKeys(toProto(key)));

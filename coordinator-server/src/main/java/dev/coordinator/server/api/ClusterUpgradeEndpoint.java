@@ -74,7 +74,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
         QuotaKey quotaKey = Caller.current().quotaKey();
         if (!violations.isEmpty()) {
             responder.fail(ApiErrors.invalidFields(violations));
-        } else if (state.status().get().role() != LogStatus.Role.LEADER) {
+        } else if (state.status().get().role() != LogStatus.RaftRole.LEADER) {
             responder.fail(errors.notLeader());
         } else {
             state.stateReader().readLinearizable(LeaseStateMachine::rules, new StateReader.ReadCallback<>() {

@@ -41,12 +41,12 @@ final class CommandDispatcher {
 
     /** Converts the expected result to a response. */
     interface ResponseMapper<D, R> {
-        R of(long logIndex, D decision);
+        R of(long logIndex, D result);
     }
 
     /** Sends a response for the expected result, now or later. */
     interface ResponseSender<D, R> {
-        void deliver(long logIndex, D decision, Responder<R> responder);
+        void deliver(long logIndex, D result, Responder<R> responder);
     }
 
     <D extends CommandResult, R> void submit(

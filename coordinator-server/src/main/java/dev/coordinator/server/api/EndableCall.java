@@ -61,7 +61,7 @@ abstract class EndableCall<Q, R> extends ForwardingServerCall.SimpleForwardingSe
      *
      * @param cancelled whether the client ended it, or lost its connection
      */
-    void over(boolean cancelled) {}
+    void onEnd(boolean cancelled) {}
 
     @Override
     public void close(io.grpc.Status status, Metadata trailers) {
@@ -97,7 +97,7 @@ abstract class EndableCall<Q, R> extends ForwardingServerCall.SimpleForwardingSe
 
         @Override
         public void onCancel() {
-            over(!ended);
+            onEnd(!ended);
             if (!ended) {
                 ended = true;
                 service.onCancel();
@@ -106,7 +106,7 @@ abstract class EndableCall<Q, R> extends ForwardingServerCall.SimpleForwardingSe
 
         @Override
         public void onComplete() {
-            over(false);
+            onEnd(false);
             if (!ended) {
                 service.onComplete();
             }

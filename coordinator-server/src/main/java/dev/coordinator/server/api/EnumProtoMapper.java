@@ -34,8 +34,8 @@ final class EnumProtoMapper {
             byName(RankedCandidate.Verdict.class, CandidateVerdict.class, "CANDIDATE_VERDICT_");
     private static final Map<Explanation.Obstacle, Obstacle> OBSTACLES =
             byName(Explanation.Obstacle.class, Obstacle.class, "OBSTACLE_");
-    private static final Map<LogStatus.Role, NodeRole> NODE_ROLES =
-            byName(LogStatus.Role.class, NodeRole.class, "NODE_ROLE_");
+    private static final Map<LogStatus.RaftRole, NodeRole> NODE_ROLES =
+            byName(LogStatus.RaftRole.class, NodeRole.class, "NODE_ROLE_");
 
     private EnumProtoMapper() {}
 
@@ -76,7 +76,7 @@ final class EnumProtoMapper {
         return find(OBSTACLES, obstacle);
     }
 
-    static NodeRole nodeRole(LogStatus.Role role) {
+    static NodeRole nodeRole(LogStatus.RaftRole role) {
         return find(NODE_ROLES, role);
     }
 

@@ -66,7 +66,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
             PoolServiceGrpc.getExplainMethod().getFullMethodName(),
             ClusterServiceGrpc.getGetMetricsMethod().getFullMethodName());
 
-    private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
+    private static final Attributes.Key<ConnectionUsage> CONNECTION = Attributes.Key.create("connection");
     private static final Context.Key<IncomingMessage> INCOMING_MESSAGE = Context.key("incoming-message");
 
     private final FairQuota connections;
@@ -99,12 +99,14 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
     @Override
     public Attributes transportReady(Attributes attributes) {
         String client = RemoteAddress.quotaKey(RemoteAddress.of(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-        return attributes.toBuilder().set(CONNECTION, new Connection(client)).build();
+        return attributes.toBuilder()
+                .set(CONNECTION, new ConnectionUsage(client))
+                .build();
     }
 
     @Override
     public void transportTerminated(@Nullable Attributes attributes) {
-        Connection connection = attributes == null ? null : attributes.get(CONNECTION);
+        ConnectionUsage connection = attributes == null ? null : attributes.get(CONNECTION);
         if (connection != null && connection.isWithinLimit) {
             connections.release(connection.client);
         }
@@ -113,7 +115,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Connection connection =
+        ConnectionUsage connection =
                 Objects.requireNonNull(call.getAttributes().get(CONNECTION), "set when the connection was opened");
         int headerBytes = bytes(headers);
         if (headerBytes > MAX_HEADER_BYTES) {
@@ -158,7 +160,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
     }
 
     /** Connection of a client, and what it uses. */
-    private final class Connection {
+    private final class ConnectionUsage {
 
         private final String client;
         private final boolean isWithinLimit;
@@ -167,7 +169,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
         private final Queue<ExpensiveCall<?, ?>> waiting = new ArrayDeque<>();
         private int expensiveCalls;
 
-        Connection(String client) {
+        ConnectionUsage(String client) {
             this.client = client;
             this.isWithinLimit = connections.tryAcquire(client);
             this.share = memory.forConnection(client);
@@ -234,11 +236,11 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
     /** Call whose messages count as memory of its connection until they are processed or sent. */
     private class LimitedCall<Q, R> extends EndableCall<Q, R> {
 
-        final Connection connection;
+        final ConnectionUsage connection;
         private final boolean isUnary;
         private long responseBytes;
 
-        LimitedCall(ServerCall<Q, R> call, Connection connection) {
+        LimitedCall(ServerCall<Q, R> call, ConnectionUsage connection) {
             super(call);
             this.connection = connection;
             this.isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
@@ -266,7 +268,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
         }
 
         @Override
-        void over(boolean cancelled) {
+        void onEnd(boolean cancelled) {
             connection.share.release(responseBytes);
             responseBytes = 0;
         }
@@ -282,7 +284,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
         private int requestBytes;
         private boolean begun;
 
-        ExpensiveCall(ServerCall<Q, R> call, Connection connection) {
+        ExpensiveCall(ServerCall<Q, R> call, ConnectionUsage connection) {
             super(call, connection);
         }
 
@@ -332,8 +334,8 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
         }
 
         @Override
-        void over(boolean cancelled) {
-            super.over(cancelled);
+        void onEnd(boolean cancelled) {
+            super.onEnd(cancelled);
             if (begun) {
                 connection.expensiveCalls--;
                 // As a separate task, because the next call may end as soon as it has started: that would recurse.

@@ -101,30 +101,30 @@ final class GrpcServer {
                 .orElseGet(InsecureServerCredentials::create);
     }
 
-    private void listen(TcpListenAddress place, ServerCredentials credentials) throws IOException {
+    private void listen(TcpListenAddress listenAddress, ServerCredentials credentials) throws IOException {
         try {
-            serve(limitedServer(place.address(), credentials)
+            serve(limitedServer(listenAddress.address(), credentials)
                     .channelFactory(loops.tcpServerChannels(connectionAcceptLimiter)));
         } catch (IOException e) {
-            throw cannotListen(place, e);
+            throw cannotListen(listenAddress, e);
         }
     }
 
-    private void listen(UnixListenAddress place) throws IOException {
+    private void listen(UnixListenAddress listenAddress) throws IOException {
         try {
-            UnixSocketFile made = UnixSocketFile.prepare(place);
+            UnixSocketFile made = UnixSocketFile.prepare(listenAddress);
             file = Optional.of(made);
             serve(limitedServer(loops.bindAddress(made), InsecureServerCredentials.create())
                     .channelFactory(loops.unixServerChannels(connectionAcceptLimiter))
                     .withChildOption(ChannelOption.SO_KEEPALIVE, null)); // Unix domain sockets don't support it.
             made.publish();
         } catch (IOException e) {
-            throw cannotListen(place, e);
+            throw cannotListen(listenAddress, e);
         }
     }
 
-    private static IOException cannotListen(Object place, IOException cause) {
-        return new IOException("the API can't listen on " + place + ": " + rootMessage(cause), cause);
+    private static IOException cannotListen(Object listenAddress, IOException cause) {
+        return new IOException("the API can't listen on " + listenAddress + ": " + rootMessage(cause), cause);
     }
 
     private void serve(NettyServerBuilder server) throws IOException {

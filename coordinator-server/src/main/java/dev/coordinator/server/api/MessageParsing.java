@@ -57,7 +57,7 @@ final class MessageParsing {
             ServerMethodDefinition<Q, R> method, int maxBytes, LimitMeter meter) {
         MethodDescriptor<Q, R> plain = method.getMethodDescriptor();
         MethodDescriptor<Object, R> guarded = plain.toBuilder(
-                        new Parser<>(plain.getRequestMarshaller(), maxBytes), plain.getResponseMarshaller())
+                        new CheckingMarshaller<>(plain.getRequestMarshaller(), maxBytes), plain.getResponseMarshaller())
                 .build();
         // The cast is safe: a handler doesn't depend on the request type, and gets only messages that were parsed.
         @SuppressWarnings("unchecked")
@@ -66,12 +66,12 @@ final class MessageParsing {
                 guarded, (call, headers) -> new ParsedCall<>(call, maxBytes, meter).start(headers, handler));
     }
 
-    private static final class Parser<Q> implements MethodDescriptor.Marshaller<Object> {
+    private static final class CheckingMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
 
         private final MethodDescriptor.Marshaller<Q> plain;
         private final int maxBytes;
 
-        Parser(MethodDescriptor.Marshaller<Q> plain, int maxBytes) {
+        CheckingMarshaller(MethodDescriptor.Marshaller<Q> plain, int maxBytes) {
             this.plain = plain;
             this.maxBytes = maxBytes;
         }

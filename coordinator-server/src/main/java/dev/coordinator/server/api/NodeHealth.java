@@ -50,21 +50,21 @@ final class NodeHealth {
     /** Returns why the node can't serve, for people; empty: it is healthy. */
     List<String> problems() {
         LogStatus status = log.get();
-        List<String> troubles = new ArrayList<>();
-        if (status.role() == LogStatus.Role.FAILED) {
-            troubles.add(FAILED);
+        List<String> problems = new ArrayList<>();
+        if (status.role() == LogStatus.RaftRole.FAILED) {
+            problems.add(FAILED);
         } else if (status.leader().isEmpty()) {
-            troubles.add("this node knows no leader");
+            problems.add("this node knows no leader");
         }
         if (draining) {
-            troubles.add("the node is being drained");
+            problems.add("the node is being drained");
         }
-        return troubles;
+        return problems;
     }
 
     /** Whether only a restart can help. */
     boolean hasFailed() {
-        return log.get().role() == LogStatus.Role.FAILED;
+        return log.get().role() == LogStatus.RaftRole.FAILED;
     }
 
     /** @param isDraining whether the node is being drained before a stop */
@@ -100,13 +100,13 @@ final class NodeHealth {
                             "/readyz", (accept, callback) -> callback.accept(page("ready", nodeHealth.problems()))));
         }
 
-        private static LocalRoute.Page page(String key, List<String> troubles) {
+        private static LocalRoute.Page page(String key, List<String> problems) {
             JsonArray reasons = new JsonArray();
-            troubles.forEach(reasons::add);
+            problems.forEach(reasons::add);
             JsonObject body = new JsonObject();
-            body.addProperty(key, troubles.isEmpty());
+            body.addProperty(key, problems.isEmpty());
             body.add("reasons", reasons);
-            return new LocalRoute.Page(troubles.isEmpty() ? OK : UNAVAILABLE, JSON, body + "\n");
+            return new LocalRoute.Page(problems.isEmpty() ? OK : UNAVAILABLE, JSON, body + "\n");
         }
     }
 

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class NudgeDispatcher {
 
-    private final Map<InstanceKey, Subscription> subscriptions = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, NudgeSubscription> subscriptions = new ConcurrentHashMap<>();
     private final RecentNudges recent = new RecentNudges();
 
     /** Subscription to the nudges of an instance. Another subscription for the same instance replaces it. */
-    static final class Subscription {
+    static final class NudgeSubscription {
 
         private final NudgeListener listener;
         private volatile boolean isReplaced;
 
-        private Subscription(NudgeListener listener) {
+        private NudgeSubscription(NudgeListener listener) {
             this.listener = listener;
         }
 
@@ -100,16 +100,16 @@ final class NudgeDispatcher {
     }
 
     private void send(InstanceKey instance, NudgeReason reason) {
-        Subscription subscription = subscriptions.get(instance);
+        NudgeSubscription subscription = subscriptions.get(instance);
         if (subscription != null) {
             subscription.listener.nudge(instance, reason);
         }
     }
 
     /** Subscribes to the nudges of an instance after a check-in that was answered at {@code logIndex}. */
-    Subscription subscribe(InstanceKey instance, NudgeListener listener, long logIndex) {
-        Subscription subscription = new Subscription(listener);
-        Subscription before = subscriptions.put(instance, subscription);
+    NudgeSubscription subscribe(InstanceKey instance, NudgeListener listener, long logIndex) {
+        NudgeSubscription subscription = new NudgeSubscription(listener);
+        NudgeSubscription before = subscriptions.put(instance, subscription);
         if (before != null) {
             before.isReplaced = true;
         }
@@ -118,7 +118,7 @@ final class NudgeDispatcher {
     }
 
     /** Ends a subscription, unless another one has replaced it; null: there is none. */
-    void unsubscribe(InstanceKey instance, @Nullable Subscription subscription) {
+    void unsubscribe(InstanceKey instance, @Nullable NudgeSubscription subscription) {
         if (subscription != null) {
             subscriptions.remove(instance, subscription);
         }
@@ -141,11 +141,11 @@ final class NudgeDispatcher {
 
         private static final int MAX_NUDGES = 4096;
 
-        private record At(long logIndex, NudgeReason reason) {}
+        private record RecentNudge(long logIndex, NudgeReason reason) {}
 
-        private final Map<InstanceKey, At> latest = new LinkedHashMap<>() {
+        private final Map<InstanceKey, RecentNudge> latest = new LinkedHashMap<>() {
             @Override
-            protected boolean removeEldestEntry(Map.Entry<InstanceKey, At> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<InstanceKey, RecentNudge> eldest) {
                 return size() > MAX_NUDGES;
             }
         };
@@ -156,8 +156,8 @@ final class NudgeDispatcher {
          * @return false if it is a duplicate or older than the latest nudge of the instance
          */
         synchronized boolean recordIfNew(InstanceKey instance, long logIndex, NudgeReason reason) {
-            At nudge = new At(logIndex, reason);
-            At known = latest.get(instance);
+            RecentNudge nudge = new RecentNudge(logIndex, reason);
+            RecentNudge known = latest.get(instance);
             if (known != null && (known.equals(nudge) || known.logIndex() > logIndex)) {
                 return false;
             }
@@ -170,7 +170,7 @@ final class NudgeDispatcher {
         synchronized Optional<NudgeReason> reasonSince(InstanceKey instance, long logIndex) {
             return Optional.ofNullable(latest.get(instance))
                     .filter(at -> at.logIndex() >= logIndex)
-                    .map(At::reason);
+                    .map(RecentNudge::reason);
         }
     }
 

@@ -2,9 +2,9 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
 import dev.coordinator.server.api.FieldViolations.Validated;
-import dev.coordinator.server.api.QueryExecutor.Page;
-import dev.coordinator.server.api.QueryExecutor.Page.PageRequest;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
+import dev.coordinator.server.api.QueryExecutor.ResultPage;
+import dev.coordinator.server.api.QueryExecutor.ResultPage.PageRequest;
 import dev.coordinator.server.api.WatchManager.WatchParameters;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Command;
@@ -90,7 +90,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                 machine -> machine.list(request.getPrefix(), page.after(), page.size() + 1),
                                 responder,
                                 (logIndex, views) -> {
-                                    Page<Pool> cut = Page.cut(
+                                    ResultPage<Pool> cut = ResultPage.cut(
                                             views,
                                             page.size(),
                                             view -> caller.mayRead(view.name().value()),
@@ -120,7 +120,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                             machine -> machine.instances(name, page.after(), page.size() + 1),
                             responder,
                             (logIndex, views) -> {
-                                Page<Instance> cut = Page.cut(
+                                ResultPage<Instance> cut = ResultPage.cut(
                                         views,
                                         page.size(),
                                         view -> true,
@@ -223,10 +223,10 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 ReadConsistency.LINEARIZABLE,
                 machine -> machine.previewSettings(command.pool(), command.overrides()),
                 responder,
-                (logIndex, foreseen) -> {
-                    if (foreseen instanceof CommandResult.SettingsApplied settings) {
+                (logIndex, preview) -> {
+                    if (preview instanceof CommandResult.SettingsApplied settings) {
                         responder.send(() -> toResponse(logIndex, settings));
-                    } else if (foreseen instanceof CommandResult.Rejected rejected) {
+                    } else if (preview instanceof CommandResult.Rejected rejected) {
                         responder.fail(ApiErrors.rejected(rejected));
                     } else {
                         responder.fail(ApiErrors.internalError());

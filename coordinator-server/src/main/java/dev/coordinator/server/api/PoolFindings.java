@@ -71,7 +71,7 @@ final class PoolFindings {
 
     /** Whether it delays, prevents or triggers a change of primary. */
     static boolean affectsFailover(Finding finding) {
-        return Stream.of(Kind.GRANTS_NOTHING, Kind.DRAINING, Kind.PAUSED, Kind.SWITCHOVER_SCHEDULED)
+        return Stream.of(PoolCheck.GRANTS_NOTHING, PoolCheck.DRAINING, PoolCheck.PAUSED, PoolCheck.SWITCHOVER_SCHEDULED)
                 .anyMatch(kind -> kind.rank == finding.getRank());
     }
 
@@ -81,18 +81,18 @@ final class PoolFindings {
             checkVacancy();
         } else if (state instanceof LeaseState.Designated designated) {
             warn(
-                    Kind.PRIMARY_AWAITED,
+                    PoolCheck.PRIMARY_AWAITED,
                     "no primary: " + designated.instance() + " is chosen but has not checked in yet",
                     "coordctl watch " + name);
         } else if (state instanceof LeaseState.Bootstrapping) {
             warn(
-                    Kind.BOOTSTRAPPING,
+                    PoolCheck.BOOTSTRAPPING,
                     "no primary yet: " + pool.successors() + " of "
                             + count(pool.settings().minCandidates(), "required candidate") + " present",
                     "start the missing instances, or run: coordctl failover " + name);
         } else if (pool.grantsNothingForMillis() > 0) {
             warn(
-                    Kind.GRANTS_NOTHING,
+                    PoolCheck.GRANTS_NOTHING,
                     "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
                             + " after a " + (state instanceof LeaseState.Deleted ? "deletion" : "recovery"),
                     "");
@@ -104,17 +104,17 @@ final class PoolFindings {
         String paused = pool.pause().isPresent() ? "; the pool is paused" : "";
         if (pool.instances() == 0) {
             warn(
-                    Kind.NO_PRIMARY,
+                    PoolCheck.NO_PRIMARY,
                     "no primary, and no instances",
                     "start an instance, or run: coordctl pool delete " + name);
         } else if (pool.live() == 0) {
             problem(
-                    Kind.NO_PRIMARY,
+                    PoolCheck.NO_PRIMARY,
                     "no primary: none of " + count(pool.instances(), "instance") + " is running" + paused,
                     "start an instance; to see when each last checked in: coordctl instances " + name);
         } else {
             problem(
-                    Kind.NO_PRIMARY,
+                    PoolCheck.NO_PRIMARY,
                     "no primary, although " + pool.live() + " of " + count(pool.instances(), "instance") + " check in"
                             + paused,
                     paused.isEmpty() ? "to see why: coordctl explain " + name : "coordctl resume " + name);
@@ -124,7 +124,7 @@ final class PoolFindings {
     private void checkHolder(InstanceId primary) {
         if (pool.successors() == 0) {
             warn(
-                    Kind.NO_SUCCESSOR,
+                    PoolCheck.NO_SUCCESSOR,
                     "no successor: if " + primary + " fails, no instance takes over",
                     "start another instance; to see why the others can't: coordctl instances " + name);
         }
@@ -135,10 +135,10 @@ final class PoolFindings {
             String end = pool.callOffInMillis() > 0
                     ? "; it stays primary if it doesn't within " + DurationText.atMost(pool.callOffInMillis())
                     : "";
-            add(Kind.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
+            add(PoolCheck.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
         } else if (isRenewalOverdue()) {
             warn(
-                    Kind.RENEWAL_OVERDUE,
+                    PoolCheck.RENEWAL_OVERDUE,
                     primary + " is overdue with its check-in; its lease ends in "
                             + DurationText.rough(pool.leaseRemainingMillis()),
                     "check that it is running and reaches the nodes: coordctl instances " + name);
@@ -157,7 +157,7 @@ final class PoolFindings {
             if (latest.wallMillis() > wallMillis - RECENT_MILLIS) {
                 String address = latest.claimant().address();
                 problem(
-                        Kind.DUAL_CLAIM,
+                        PoolCheck.DUAL_CLAIM,
                         latest.instance() + " claimed epoch " + Long.toUnsignedString(latest.epoch())
                                 + " within the last day, which was not granted to it: there may have been two primaries",
                         "look for a cloned machine or a copied state file at "
@@ -168,7 +168,7 @@ final class PoolFindings {
         String duplicates = names(each -> each.duplicateId().isPresent());
         if (!duplicates.isEmpty()) {
             problem(
-                    Kind.DUPLICATE_ID,
+                    PoolCheck.DUPLICATE_ID,
                     "two processes check in as " + duplicates,
                     "stop one of them, or give it another instance id: coordctl instances " + name);
         }
@@ -178,7 +178,7 @@ final class PoolFindings {
         if (pool.instances() >= MANY_INSTANCES) {
             boolean isFull = pool.instances() >= MAX_INSTANCES;
             add(
-                    Kind.MANY_INSTANCES,
+                    PoolCheck.MANY_INSTANCES,
                     isFull ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
                     pool.instances() + " of at most " + MAX_INSTANCES + " instances, of which only " + pool.live()
                             + " are live; " + (isFull ? "" : "at the limit, ") + "new ones are rejected",
@@ -187,7 +187,7 @@ final class PoolFindings {
         }
         if (pool.maxInstanceLosses() >= InstanceView.MIN_FLAPPING_LOSSES) {
             warn(
-                    Kind.FLAPPING,
+                    PoolCheck.FLAPPING,
                     "flapping: lost up to " + pool.maxInstanceLosses() + " times in "
                             + DurationText.rough(pool.settings().flapWindowMillis()) + ": "
                             + names(InstanceView::isFlapping),
@@ -198,20 +198,20 @@ final class PoolFindings {
     private void checkOperations() {
         pool.pause()
                 .ifPresent(pause -> add(
-                        Kind.PAUSED,
+                        PoolCheck.PAUSED,
                         isForgotten(pause) ? Severity.SEVERITY_WARNING : Severity.SEVERITY_INFO,
                         "paused, so no other instance takes over automatically; " + describe(pause),
                         "coordctl resume " + name));
         String cordoned = names(each -> each.cordon().filter(this::isForgotten).isPresent());
         if (!cordoned.isEmpty()) {
             warn(
-                    Kind.CORDONED,
+                    PoolCheck.CORDONED,
                     "cordoned for more than an hour, without an end time: " + cordoned,
                     "coordctl uncordon " + name + " " + cordoned.split(",", 2)[0]);
         }
         pool.scheduledSwitchover()
-                .ifPresent(
-                        scheduled -> add(Kind.SWITCHOVER_SCHEDULED, Severity.SEVERITY_INFO, describe(scheduled), ""));
+                .ifPresent(scheduled ->
+                        add(PoolCheck.SWITCHOVER_SCHEDULED, Severity.SEVERITY_INFO, describe(scheduled), ""));
     }
 
     private boolean isForgotten(SuspensionView suspension) {
@@ -249,7 +249,7 @@ final class PoolFindings {
                             + exact(settings.leaseTtlMillis())
                             + ": the lease may move back after every short recovery");
         }
-        warnings.forEach((option, text) -> warn(Kind.SETTINGS, text, "coordctl pool set " + name + " " + option));
+        warnings.forEach((option, text) -> warn(PoolCheck.SETTINGS, text, "coordctl pool set " + name + " " + option));
     }
 
     /** Warnings about valid settings with surprising effects, by the option that corrects them. */
@@ -287,15 +287,15 @@ final class PoolFindings {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private void problem(Kind kind, String text, String remedy) {
+    private void problem(PoolCheck kind, String text, String remedy) {
         add(kind, Severity.SEVERITY_PROBLEM, text, remedy);
     }
 
-    private void warn(Kind kind, String text, String remedy) {
+    private void warn(PoolCheck kind, String text, String remedy) {
         add(kind, Severity.SEVERITY_WARNING, text, remedy);
     }
 
-    private void add(Kind kind, Severity severity, String text, String remedy) {
+    private void add(PoolCheck kind, Severity severity, String text, String remedy) {
         found.add(Finding.newBuilder()
                 .setCheck(kind.check)
                 .setSeverity(severity)
@@ -307,7 +307,7 @@ final class PoolFindings {
     }
 
     /** Kinds of findings, the most urgent first. Users' scripts know the names of the checks. */
-    private enum Kind {
+    private enum PoolCheck {
         NO_PRIMARY(1, "primary", "no primary"),
         DUAL_CLAIM(2, "dual-claim", "dual claim"),
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
@@ -328,7 +328,7 @@ final class PoolFindings {
         private final String check;
         private final String title;
 
-        Kind(int rank, String check, String title) {
+        PoolCheck(int rank, String check, String title) {
             this.rank = rank;
             this.check = check;
             this.title = title;

@@ -3,6 +3,7 @@ package dev.coordinator.server.api;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
+import dev.coordinator.server.api.CommandDispatcher.ResponseMapper;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.lease.CommandResult.RejectionReason;
@@ -36,11 +37,6 @@ final class QueryExecutor {
         this.errors = errors;
     }
 
-    /** Converts the result of a query to a response. */
-    interface ResponseMapper<T, R> {
-        R of(long logIndex, T result);
-    }
-
     /** Processes the result of a query, now or later. */
     interface ResultHandler<T> {
         void handle(long logIndex, T result);
@@ -63,7 +59,7 @@ final class QueryExecutor {
     }
 
     /** Result of a search for an instance. */
-    private record Found(boolean isPool, Optional<InstanceView> instance) {}
+    private record InstanceLookup(boolean isPool, Optional<InstanceView> instance) {}
 
     /** Reads an instance, or responds that the pool or the instance doesn't exist. */
     <R> void readInstance(
@@ -74,7 +70,7 @@ final class QueryExecutor {
             ResponseMapper<InstanceView, R> mapper) {
         run(
                 consistency,
-                machine -> new Found(machine.view(pool).isPresent(), machine.instance(pool, id)),
+                machine -> new InstanceLookup(machine.view(pool).isPresent(), machine.instance(pool, id)),
                 responder,
                 (logIndex, found) -> found.instance()
                         .ifPresentOrElse(
@@ -164,7 +160,7 @@ final class QueryExecutor {
      *
      * @param nextToken for the next page; empty: this is the last
      */
-    record Page<M extends MessageLite>(List<M> messages, String nextToken) {
+    record ResultPage<M extends MessageLite>(List<M> messages, String nextToken) {
 
         private static final int MAX_BYTES = 1 << 20;
 
@@ -174,13 +170,13 @@ final class QueryExecutor {
          * @param rows one more than fits on the page, if there are more
          * @param shown whether the caller may see a row; hidden rows count, so the page may be shorter
          */
-        static <R, M extends MessageLite> Page<M> cut(
+        static <R, M extends MessageLite> ResultPage<M> cut(
                 List<R> rows, int size, Predicate<R> shown, Function<R, M> message, Function<R, String> key) {
             List<M> messages = new ArrayList<>();
             long bytes = 0;
             for (int i = 0; i < rows.size(); i++) {
                 if (i == size || bytes >= MAX_BYTES) {
-                    return new Page<>(messages, PageRequest.tokenAfter(key.apply(rows.get(i - 1))));
+                    return new ResultPage<>(messages, PageRequest.tokenAfter(key.apply(rows.get(i - 1))));
                 }
                 if (shown.test(rows.get(i))) {
                     M next = message.apply(rows.get(i));
@@ -188,7 +184,7 @@ final class QueryExecutor {
                     messages.add(next);
                 }
             }
-            return new Page<>(messages, "");
+            return new ResultPage<>(messages, "");
         }
 
         /**

@@ -74,7 +74,7 @@ final class SessionInstances {
 
     /** A new subscriber may receive a nudge at once, which may exceed the session's backlog and end the session. */
     private void subscribe(SessionInstance instance, long logIndex) {
-        NudgeDispatcher.Subscription subscription = nudges.subscribe(instance.key(), session, logIndex);
+        NudgeDispatcher.NudgeSubscription subscription = nudges.subscribe(instance.key(), session, logIndex);
         if (instances.get(instance.key()) == instance) {
             instance.setSubscription(subscription);
         } else {
@@ -147,7 +147,7 @@ final class SessionInstances {
         private final InstanceKey key;
         private long handle;
         private @Nullable Object permissionsVersion;
-        private NudgeDispatcher.@Nullable Subscription subscription;
+        private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;
         private long expectedIntervalNanos;
 
@@ -193,18 +193,18 @@ final class SessionInstances {
 
         /** Whether a renewal comes when it is due, so that its response is not urgent. */
         boolean isOnTime(long nowNanos) {
-            long away = nowNanos - answeredNanos;
+            long silentNanos = nowNanos - answeredNanos;
             return expectedIntervalNanos > 0
-                    && away >= EARLIEST_FACTOR * expectedIntervalNanos
-                    && away <= LATEST_FACTOR * expectedIntervalNanos;
+                    && silentNanos >= EARLIEST_FACTOR * expectedIntervalNanos
+                    && silentNanos <= LATEST_FACTOR * expectedIntervalNanos;
         }
 
         /** Latest subscription of this session to the nudges of the instance; null: none. */
-        NudgeDispatcher.@Nullable Subscription subscription() {
+        NudgeDispatcher.@Nullable NudgeSubscription subscription() {
             return subscription;
         }
 
-        void setSubscription(NudgeDispatcher.Subscription newSubscription) {
+        void setSubscription(NudgeDispatcher.NudgeSubscription newSubscription) {
             subscription = newSubscription;
         }
 

@@ -31,13 +31,13 @@ public record StateAccess(
      * @param log accepts key updates, if this node leads
      */
     public record SigningContext(
-            TokenSigner signer, PublicKeyHolder rosterHolder, Supplier<ClusterTime> clock, KeyLog log) {
+            TokenSigner signer, PublicKeyHolder publicKeys, Supplier<ClusterTime> clock, KeyLog log) {
 
         /** Proposes key updates to the log. */
         @FunctionalInterface
         public interface KeyLog {
             /** Has the update committed, if this node leads. */
-            void propose(KeyUpdate news, UpdateCallback completion);
+            void propose(KeyUpdate update, UpdateCallback completion);
         }
     }
 }

@@ -37,7 +37,7 @@ final class WatchManager {
     private final LimitMeter meter;
 
     WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter) {
-        this.quota = new FairQuota(hub.mostWatches());
+        this.quota = new FairQuota(hub.maxWatches());
         this.meter = meter;
         this.hub = hub;
         this.queries = queries;
@@ -158,7 +158,7 @@ final class WatchManager {
             if (message instanceof WatchMessage.Changed changed) {
                 return caller.mayRead(changed.change().pool().value());
             }
-            if (message instanceof WatchMessage.Present present) {
+            if (message instanceof WatchMessage.CurrentState present) {
                 return caller.mayRead(present.pool().name().value());
             }
             return message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync;
@@ -170,7 +170,7 @@ final class WatchManager {
                 return response.setChange(PoolProtoMapper.change(changed.logIndex(), changed.change()))
                         .build();
             }
-            if (message instanceof WatchMessage.Present present) {
+            if (message instanceof WatchMessage.CurrentState present) {
                 return response.setPool(PoolProtoMapper.pool(present.pool())).build();
             }
             if (message instanceof WatchMessage.Synced) {

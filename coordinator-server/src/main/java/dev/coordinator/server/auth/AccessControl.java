@@ -7,7 +7,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
-import dev.coordinator.server.config.ReloadedFiles.Status.Failure;
+import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -88,7 +88,7 @@ public final class AccessControl {
     }
 
     /** Returns which rules are in force. Never blocks. */
-    public ReloadedFiles.Status status() {
+    public ReloadedFiles.ReloadStatus status() {
         return policy.status();
     }
 
@@ -114,7 +114,7 @@ public final class AccessControl {
 
     private AuthenticationResult rejected(AuthenticationFailure authenticationFailure) {
         meter.authenticationFailed(authenticationFailure.reason());
-        return new AuthenticationResult.Rejected(authenticationFailure);
+        return new AuthenticationResult.Unauthenticated(authenticationFailure);
     }
 
     /**
@@ -142,14 +142,14 @@ public final class AccessControl {
         record Authenticated(Authentication authentication) implements AuthenticationResult {}
 
         /** The caller is not authenticated. */
-        record Rejected(AuthenticationFailure failure) implements AuthenticationResult {}
+        record Unauthenticated(AuthenticationFailure failure) implements AuthenticationResult {}
     }
 
     /** Receives counts for metrics. Must not block. */
     public interface AccessMeter {
 
         /** A caller failed to authenticate. */
-        void authenticationFailed(AuthenticationFailure.Reason reason);
+        void authenticationFailed(AuthenticationFailure.CredentialProblem reason);
 
         /** An authenticated caller lacked a permission. */
         void permissionDenied(Permission permission);

@@ -29,7 +29,7 @@ final class AccessPolicy {
     private static final int MAX_TOKEN_CHARACTERS = 8 * 1024;
     private static final String SCHEME = "bearer ";
     private static final AuthenticationFailure NO_CREDENTIALS = new AuthenticationFailure(
-            AuthenticationFailure.Reason.NO_CREDENTIAL,
+            AuthenticationFailure.CredentialProblem.NO_CREDENTIAL,
             "authentication is required: send a token, as Authorization: Bearer, or a client certificate");
 
     private final AccessRules accessRules;
@@ -87,7 +87,7 @@ final class AccessPolicy {
         return credentials.certificate().names().isEmpty()
                 ? NO_CREDENTIALS
                 : new AuthenticationFailure(
-                        AuthenticationFailure.Reason.NO_CREDENTIAL,
+                        AuthenticationFailure.CredentialProblem.NO_CREDENTIAL,
                         "the access file has no principal for the certificate of "
                                 + credentials.certificate().names());
     }

@@ -120,10 +120,10 @@ public final class Authentication {
      *
      * @param message for people; never contains a token or a part of one
      */
-    public record AuthenticationFailure(Reason reason, String message) {
+    public record AuthenticationFailure(CredentialProblem reason, String message) {
 
         /** Kinds of failures. The names are part of the API. */
-        public enum Reason {
+        public enum CredentialProblem {
             /** No usable credential was sent. */
             NO_CREDENTIAL,
             /** The credential is malformed, unknown, revoked, or has no valid signature. */
@@ -135,17 +135,18 @@ public final class Authentication {
         }
 
         static AuthenticationFailure badCredential(String message) {
-            return new AuthenticationFailure(Reason.BAD_CREDENTIAL, message);
+            return new AuthenticationFailure(CredentialProblem.BAD_CREDENTIAL, message);
         }
 
         static AuthenticationFailure tooManyFailures() {
             return new AuthenticationFailure(
-                    Reason.TOO_MANY_FAILURES, "too many failed authentications from this address; retry in a second");
+                    CredentialProblem.TOO_MANY_FAILURES,
+                    "too many failed authentications from this address; retry in a second");
         }
 
         static AuthenticationFailure expired() {
             return new AuthenticationFailure(
-                    Reason.CREDENTIAL_EXPIRED, "the token or the certificate has expired; send a valid one");
+                    CredentialProblem.CREDENTIAL_EXPIRED, "the token or the certificate has expired; send a valid one");
         }
     }
 }

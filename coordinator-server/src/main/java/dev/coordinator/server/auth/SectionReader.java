@@ -25,7 +25,7 @@ final class SectionReader {
         this.path = path;
         this.written = written;
         this.errors = errors;
-        for (YamlNode.Entry entry : written.entries()) {
+        for (YamlNode.MappingEntry entry : written.entries()) {
             if (!known.contains(entry.name())) {
                 errors.addUnknown(entry.location(), fullName(entry.name()) + ": ", entry.name(), known);
             } else if (entry.value() instanceof YamlNode.Null) {
@@ -121,7 +121,7 @@ final class SectionReader {
     private Optional<YamlNode> find(String key) {
         return written.entries().stream()
                 .filter(entry -> entry.name().equals(key))
-                .map(YamlNode.Entry::value)
+                .map(YamlNode.MappingEntry::value)
                 .filter(value -> !(value instanceof YamlNode.Null))
                 .findFirst();
     }
@@ -137,9 +137,9 @@ final class SectionReader {
         }
         try {
             return Optional.of(meaning.apply(scalar.text()));
-        } catch (IllegalArgumentException misshapen) {
+        } catch (IllegalArgumentException malformed) {
             String instead = shown ? ", not " + QuotedText.of(scalar.text()) : "";
-            errors.addAt(value.location(), name + ": " + misshapen.getMessage() + instead);
+            errors.addAt(value.location(), name + ": " + malformed.getMessage() + instead);
             return Optional.empty();
         }
     }

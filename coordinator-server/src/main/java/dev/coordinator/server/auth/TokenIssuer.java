@@ -275,7 +275,7 @@ final class TokenIssuer {
             try {
                 Optional<JWSVerifier> verifier = verifier(key, token.getHeader().getAlgorithm());
                 return verifier.isPresent() && token.verify(verifier.get());
-            } catch (JOSEException | IllegalStateException unfit) {
+            } catch (JOSEException | IllegalStateException unusable) {
                 return false;
             }
         }

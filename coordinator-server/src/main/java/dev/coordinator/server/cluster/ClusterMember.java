@@ -7,7 +7,7 @@ package dev.coordinator.server.cluster;
  * @param api address for clients
  * @param raft address for the other nodes
  */
-public record ClusterMember(NodeId id, StorageId storageId, HostPort api, HostPort raft, MemberState withState) {
+public record ClusterMember(NodeId id, StorageId storageId, HostPort api, HostPort raft, MemberState state) {
 
     public ClusterMember withState(MemberState other) {
         return new ClusterMember(id, storageId, api, raft, other);
@@ -18,7 +18,7 @@ public record ClusterMember(NodeId id, StorageId storageId, HostPort api, HostPo
     }
 
     public ClusterMember withAddresses(HostPort newApi, HostPort newRaft) {
-        return new ClusterMember(id, storageId, newApi, newRaft, withState);
+        return new ClusterMember(id, storageId, newApi, newRaft, state);
     }
 
     /** State of a node in the cluster. The order is part of the log format: append only. */

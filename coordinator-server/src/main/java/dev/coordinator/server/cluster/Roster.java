@@ -45,7 +45,7 @@ public record Roster(long version, SortedMap<NodeId, ClusterMember> members) {
         });
         require(
                 members.values().stream()
-                                .filter(clusterMember -> clusterMember.withState() != MemberState.MEMBER)
+                                .filter(clusterMember -> clusterMember.state() != MemberState.MEMBER)
                                 .count()
                         <= 1,
                 "one node joins or leaves at a time");
@@ -71,7 +71,7 @@ public record Roster(long version, SortedMap<NodeId, ClusterMember> members) {
     /** Node that is joining or leaving, if any. */
     public Optional<ClusterMember> memberInTransition() {
         return members.values().stream()
-                .filter(clusterMember -> clusterMember.withState() != MemberState.MEMBER)
+                .filter(clusterMember -> clusterMember.state() != MemberState.MEMBER)
                 .findFirst();
     }
 

@@ -60,8 +60,8 @@ public final class RosterHolder {
 
     /** Newest known roster. Does not go back while older log entries are replayed. */
     public Roster current() {
-        Roster said = replicated.roster();
-        Roster known = said.version() >= remembered.version() ? said : remembered;
+        Roster logged = replicated.roster();
+        Roster known = logged.version() >= remembered.version() ? logged : remembered;
         return known.isWritten() ? known : seed;
     }
 }

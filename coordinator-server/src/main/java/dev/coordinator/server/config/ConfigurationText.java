@@ -60,8 +60,8 @@ public final class ConfigurationText {
         settings.put(ConfigKeys.NODES, new YamlNode.Sequence(items, LOCATION));
     }
 
-    private static YamlNode.Entry entry(String name, Object value) {
-        return new YamlNode.Entry(name, LOCATION, scalar(value));
+    private static YamlNode.MappingEntry entry(String name, Object value) {
+        return new YamlNode.MappingEntry(name, LOCATION, scalar(value));
     }
 
     private static YamlNode scalar(Object value) {

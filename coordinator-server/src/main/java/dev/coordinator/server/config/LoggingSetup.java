@@ -45,7 +45,7 @@ public final class LoggingSetup {
         System.setProperty(LEVEL, settings.level().name().toLowerCase(Locale.ROOT));
         System.clearProperty(AUDIT);
         settings.auditFile().ifPresent(file -> {
-            makeReadableForFew(file);
+            restrictPermissions(file);
             System.setProperty(AUDIT_FILE, file.toString());
             System.setProperty(AUDIT, settings.format().name().toLowerCase(Locale.ROOT));
         });
@@ -64,7 +64,7 @@ public final class LoggingSetup {
      * Creates the file with restricted permissions. An existing file keeps its own. If the file cannot be written, the
      * appender that opens it reports the error.
      */
-    private static void makeReadableForFew(Path file) {
+    private static void restrictPermissions(Path file) {
         try {
             Files.createFile(file, OWNER_AND_GROUP);
         } catch (IOException | UnsupportedOperationException e) {

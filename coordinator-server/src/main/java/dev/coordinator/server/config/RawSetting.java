@@ -65,14 +65,14 @@ record RawSetting(ConfigKey<?> configKey, YamlNode value) {
         }
 
         private void collect(String prefix, YamlNode.Mapping mapping) {
-            for (YamlNode.Entry entry : mapping.entries()) {
+            for (YamlNode.MappingEntry entry : mapping.entries()) {
                 String name = prefix + entry.name();
                 ConfigKeys.find(name).ifPresentOrElse(configKey -> add(configKey, entry), () -> descend(name, entry));
             }
         }
 
         /** A key may be in its section or be written with dots, but not both. */
-        private void add(ConfigKey<?> configKey, YamlNode.Entry entry) {
+        private void add(ConfigKey<?> configKey, YamlNode.MappingEntry entry) {
             String first = locations.putIfAbsent(configKey, entry.location());
             if (first == null) {
                 rawSettings.add(new RawSetting(configKey, entry.value()));
@@ -82,7 +82,7 @@ record RawSetting(ConfigKey<?> configKey, YamlNode value) {
             }
         }
 
-        private void descend(String name, YamlNode.Entry entry) {
+        private void descend(String name, YamlNode.MappingEntry entry) {
             if (!ConfigKeys.isSection(name)) {
                 configErrors.addUnknown(entry.location(), name + ": ", name, ConfigKeys.names());
             } else if (entry.value() instanceof YamlNode.Mapping mapping) {

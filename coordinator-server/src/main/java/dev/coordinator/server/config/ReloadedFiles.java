@@ -25,16 +25,16 @@ public final class ReloadedFiles<T> {
 
     private static final int FINGERPRINT_DIGITS = 12;
 
-    private final Parser<T> parser;
+    private final FileParser<T> parser;
     private final InstantSource clock;
-    private Map<Path, Content> lastRead;
-    private Map<Path, Content> loaded;
+    private Map<Path, FileContent> lastRead;
+    private Map<Path, FileContent> loaded;
     private volatile T value;
-    private volatile Status status;
+    private volatile ReloadStatus status;
 
     /** Makes a value from files. */
     @FunctionalInterface
-    public interface Parser<T> {
+    public interface FileParser<T> {
         /**
          * Reads the files that it needs.
          *
@@ -44,7 +44,7 @@ public final class ReloadedFiles<T> {
     }
 
     /** What {@link #tick} has found. */
-    public enum Outcome {
+    public enum ReloadResult {
         /** Nothing new. */
         UNCHANGED,
         /** The value was replaced. */
@@ -61,7 +61,7 @@ public final class ReloadedFiles<T> {
      * @param loaded when the files in use were read
      * @param failure why the present content of the files is not in use; empty: it is
      */
-    public record Status(Instant loaded, Optional<Failure> failure) {
+    public record ReloadStatus(Instant loaded, Optional<Failure> failure) {
         /** What is wrong with the files, and when that was found. */
         public record Failure(Instant at, String why) {}
     }
@@ -71,21 +71,21 @@ public final class ReloadedFiles<T> {
      *
      * @throws ConfigurationException if they can't be used; says which, and why
      */
-    public ReloadedFiles(Parser<T> parser, InstantSource clock) throws ConfigurationException {
+    public ReloadedFiles(FileParser<T> parser, InstantSource clock) throws ConfigurationException {
         this.parser = parser;
         this.clock = clock;
         FileReader files = new FileReader();
         this.value = parser.parse(files);
         this.loaded = files.contents;
         this.lastRead = loaded;
-        this.status = new Status(clock.instant(), Optional.empty());
+        this.status = new ReloadStatus(clock.instant(), Optional.empty());
     }
 
     public T value() {
         return value;
     }
 
-    public Status status() {
+    public ReloadStatus status() {
         return status;
     }
 
@@ -101,30 +101,30 @@ public final class ReloadedFiles<T> {
     }
 
     /** Checks the files for changes. Call it about once a second, on a thread that may wait for a disk. */
-    public synchronized Outcome tick() {
-        Map<Path, Content> now = readAgain(lastRead);
+    public synchronized ReloadResult tick() {
+        Map<Path, FileContent> now = readAgain(lastRead);
         boolean settled = now.equals(lastRead);
         lastRead = now;
         if (!settled) {
-            return Outcome.UNCHANGED;
+            return ReloadResult.UNCHANGED;
         }
         if (!now.entrySet().containsAll(loaded.entrySet())) {
             return reload(now);
         }
         if (status.failure().isEmpty()) {
-            return Outcome.UNCHANGED;
+            return ReloadResult.UNCHANGED;
         }
-        status = new Status(status.loaded(), Optional.empty());
-        return Outcome.RESTORED;
+        status = new ReloadStatus(status.loaded(), Optional.empty());
+        return ReloadResult.RESTORED;
     }
 
-    private static Map<Path, Content> readAgain(Map<Path, Content> before) {
-        Map<Path, Content> now = new LinkedHashMap<>();
-        before.forEach((file, content) -> now.put(file, Content.read(file, content.charset())));
+    private static Map<Path, FileContent> readAgain(Map<Path, FileContent> before) {
+        Map<Path, FileContent> now = new LinkedHashMap<>();
+        before.forEach((file, content) -> now.put(file, FileContent.read(file, content.charset())));
         return now;
     }
 
-    private Outcome reload(Map<Path, Content> settled) {
+    private ReloadResult reload(Map<Path, FileContent> settled) {
         FileReader files = new FileReader();
         files.settled = settled;
         try {
@@ -132,38 +132,39 @@ public final class ReloadedFiles<T> {
             lastRead = files.contents;
             if (!settled.keySet().containsAll(lastRead.keySet())
                     && !readAgain(lastRead).equals(lastRead)) {
-                return Outcome.UNCHANGED; // A file that was not named before is being written.
+                return ReloadResult.UNCHANGED; // A file that was not named before is being written.
             }
             value = next;
             loaded = lastRead;
-            status = new Status(clock.instant(), Optional.empty());
-            return Outcome.RELOADED;
-        } catch (ConfigurationException unfit) {
-            return reject(files, String.valueOf(unfit.getMessage()));
-        } catch (RuntimeException unfit) {
-            return reject(files, unfit.toString());
+            status = new ReloadStatus(clock.instant(), Optional.empty());
+            return ReloadResult.RELOADED;
+        } catch (ConfigurationException unusable) {
+            return reject(files, String.valueOf(unusable.getMessage()));
+        } catch (RuntimeException unusable) {
+            return reject(files, unusable.toString());
         }
     }
 
-    private Outcome reject(FileReader files, String why) {
+    private ReloadResult reject(FileReader files, String why) {
         lastRead = new LinkedHashMap<>(lastRead);
         lastRead.putAll(files.contents);
         if (status.failure().filter(known -> known.why().equals(why)).isPresent()) {
-            return Outcome.UNCHANGED;
+            return ReloadResult.UNCHANGED;
         }
-        status = new Status(status.loaded(), Optional.of(new Status.Failure(clock.instant(), why)));
-        return Outcome.REJECTED;
+        status = new ReloadStatus(status.loaded(), Optional.of(new ReloadStatus.Failure(clock.instant(), why)));
+        return ReloadResult.REJECTED;
     }
 
     /** Reads files, and remembers which. */
     public static final class FileReader {
 
-        private final Map<Path, Content> contents = new LinkedHashMap<>();
-        private Map<Path, Content> settled = Map.of();
+        private final Map<Path, FileContent> contents = new LinkedHashMap<>();
+        private Map<Path, FileContent> settled = Map.of();
 
         /** As {@link BoundedTextFile#read}. */
         public String read(Path file, Charset unmarked) throws UnreadableException {
-            Content content = Optional.ofNullable(settled.get(file)).orElseGet(() -> Content.read(file, unmarked));
+            FileContent content =
+                    Optional.ofNullable(settled.get(file)).orElseGet(() -> FileContent.read(file, unmarked));
             contents.put(file, content);
             if (!content.isReadable()) {
                 throw new UnreadableException(content.text());
@@ -173,13 +174,13 @@ public final class ReloadedFiles<T> {
     }
 
     /** @param text of the file; if it is not readable, the reason */
-    private record Content(Charset charset, boolean isReadable, String text) {
+    private record FileContent(Charset charset, boolean isReadable, String text) {
 
-        static Content read(Path file, Charset charset) {
+        static FileContent read(Path file, Charset charset) {
             try {
-                return new Content(charset, true, BoundedTextFile.read(file, charset));
+                return new FileContent(charset, true, BoundedTextFile.read(file, charset));
             } catch (UnreadableException e) {
-                return new Content(charset, false, e.why());
+                return new FileContent(charset, false, e.why());
             }
         }
 

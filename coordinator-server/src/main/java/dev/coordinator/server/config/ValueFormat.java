@@ -176,7 +176,7 @@ interface ValueFormat<T> {
                 return Optional.empty();
             }
             ListItemReader read = new ListItemReader(key, what + " has " + String.join(", ", names), configErrors);
-            for (YamlNode.Entry entry : mapping.entries()) {
+            for (YamlNode.MappingEntry entry : mapping.entries()) {
                 if (names.contains(entry.name())) {
                     read.fields.put(entry.name(), entry.value());
                 } else {

@@ -163,8 +163,8 @@ public final class YamlParser {
         return items;
     }
 
-    private List<YamlNode.Entry> entries(String path, MappingNode mapping) {
-        List<YamlNode.Entry> entries = new ArrayList<>();
+    private List<YamlNode.MappingEntry> entries(String path, MappingNode mapping) {
+        List<YamlNode.MappingEntry> entries = new ArrayList<>();
         Map<String, Integer> lines = new HashMap<>();
         for (NodeTuple tuple : mapping.getValue()) {
             String location = place(label, tuple.getKeyNode().getStartMark());
@@ -179,7 +179,7 @@ public final class YamlParser {
                 configErrors.addAt(location, path + name + ": is set twice, first on line " + first + "; remove one");
             } else {
                 String below = tuple.getValueNode() instanceof MappingNode ? path + name + "." : path + name;
-                entries.add(new YamlNode.Entry(name, location, convert(below, tuple.getValueNode())));
+                entries.add(new YamlNode.MappingEntry(name, location, convert(below, tuple.getValueNode())));
             }
         }
         return entries;
@@ -271,7 +271,7 @@ public final class YamlParser {
         }
 
         /** Keys with values, in the order written; no key occurs twice. */
-        record Mapping(List<Entry> entries, String location) implements YamlNode {
+        record Mapping(List<MappingEntry> entries, String location) implements YamlNode {
             public Mapping {
                 entries = List.copyOf(entries);
             }
@@ -287,6 +287,6 @@ public final class YamlParser {
          *
          * @param location location of the key, not of the value
          */
-        record Entry(String name, String location, YamlNode value) {}
+        record MappingEntry(String name, String location, YamlNode value) {}
     }
 }

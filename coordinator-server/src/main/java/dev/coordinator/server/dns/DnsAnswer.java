@@ -9,14 +9,14 @@ import java.util.List;
  *
  * @param records all have the name of the question
  */
-record DnsAnswer(Result result, List<Data> records) {
+record DnsAnswer(Result result, List<ResourceRecord> records) {
 
     DnsAnswer {
         records = List.copyOf(records);
     }
 
     /** Answer for a name that exists. */
-    static DnsAnswer of(List<Data> records) {
+    static DnsAnswer of(List<ResourceRecord> records) {
         return new DnsAnswer(records.isEmpty() ? Result.EMPTY : Result.ANSWERED, records);
     }
 
@@ -31,7 +31,7 @@ record DnsAnswer(Result result, List<Data> records) {
      * @param data the wire format of its data
      */
     @SuppressWarnings("ArrayRecordComponent") // Not compared.
-    record Data(DnsRecordType type, int ttlSeconds, byte[] data) {}
+    record ResourceRecord(DnsRecordType type, int ttlSeconds, byte[] data) {}
 
     /** Result of a query, as the metric counts it. */
     enum Result {

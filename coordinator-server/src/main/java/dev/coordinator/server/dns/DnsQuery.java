@@ -1,6 +1,6 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.dns.DnsAnswer.Data;
+import dev.coordinator.server.dns.DnsAnswer.ResourceRecord;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -158,7 +158,7 @@ record DnsQuery(
                 .writeZero(6);
         out.writeBytes(question);
         int written = 0;
-        for (Data record : rotated(answer.records())) {
+        for (ResourceRecord record : rotated(answer.records())) {
             if (out.writerIndex() + RECORD_BYTES + record.data().length > end) {
                 out.setShort(2, header | TRUNCATED);
                 break;
@@ -187,8 +187,8 @@ record DnsQuery(
     }
 
     /** Many clients use the first record, so each query gets another one. Ids are random. */
-    private List<Data> rotated(List<Data> records) {
-        List<Data> rotated = new ArrayList<>(records);
+    private List<ResourceRecord> rotated(List<ResourceRecord> records) {
+        List<ResourceRecord> rotated = new ArrayList<>(records);
         Collections.rotate(rotated, id);
         return rotated;
     }

@@ -14,7 +14,7 @@ import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.dns.DnsAnswer.Result;
-import dev.coordinator.server.dns.PoolQuestion.Found;
+import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import io.netty.bootstrap.Bootstrap;
@@ -189,9 +189,9 @@ public final class DnsServer implements AutoCloseable {
 
     private void read(PoolQuestion question, long retryUntilNanos, Consumer<DnsAnswer> reply) {
         long beganNanos = System.nanoTime();
-        stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<Found>>>() {
+        stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<MatchingInstance>>>() {
             @Override
-            public void succeeded(long logIndex, Optional<List<Found>> found) {
+            public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
                 long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) + 1;
                 reply.accept(found.map(instances -> question.answer(instances, ageMillis, zone))
                         .orElseGet(() -> DnsAnswer.without(Result.UNKNOWN_NAME)));

@@ -1,6 +1,6 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.dns.DnsAnswer.Data;
+import dev.coordinator.server.dns.DnsAnswer.ResourceRecord;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.lease.PoolName;
 import io.netty.handler.codec.dns.DnsRecord;
@@ -116,14 +116,14 @@ final class DnsZone {
                 : Optional.empty();
     }
 
-    private List<Data> apex(DnsRecordType type) {
+    private List<ResourceRecord> apex(DnsRecordType type) {
         if (type.equals(DnsRecordType.SOA)) {
-            return List.of(new Data(type, TTL_SECONDS, soa));
+            return List.of(new ResourceRecord(type, TTL_SECONDS, soa));
         }
         return type.equals(DnsRecordType.NS)
                 ? nodes.get().stream()
                         .flatMap(host -> InstanceAddress.parse(host).stream())
-                        .map(host -> new Data(type, TTL_SECONDS, encode(nameOf(host))))
+                        .map(host -> new ResourceRecord(type, TTL_SECONDS, encode(nameOf(host))))
                         .toList()
                 : List.of();
     }
@@ -134,10 +134,10 @@ final class DnsZone {
     }
 
     /** Returns an A or AAAA record, if the address has one of this type. */
-    static Optional<Data> addressRecord(byte[] ip, DnsRecordType type, int ttlSeconds) {
+    static Optional<ResourceRecord> addressRecord(byte[] ip, DnsRecordType type, int ttlSeconds) {
         DnsRecordType own = ip.length == Integer.BYTES ? DnsRecordType.A : DnsRecordType.AAAA;
         return type.equals(own) || type.equals(DnsRecordType.ANY)
-                ? Optional.of(new Data(own, ttlSeconds, ip))
+                ? Optional.of(new ResourceRecord(own, ttlSeconds, ip))
                 : Optional.empty();
     }
 

@@ -1,6 +1,6 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.dns.DnsAnswer.Data;
+import dev.coordinator.server.dns.DnsAnswer.ResourceRecord;
 import dev.coordinator.server.lease.LeaseState;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.PoolName;
@@ -34,29 +34,30 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
      * @param address as the instance reported it
      * @param certainMillis for how long it belongs there, from the time of the state
      */
-    record Found(String address, long certainMillis, int maxTtlSeconds) {}
+    record MatchingInstance(String address, long certainMillis, int maxTtlSeconds) {}
 
     /** Reads what the answer needs; empty if the pool doesn't exist. */
-    Optional<List<Found>> read(LeaseStateMachine machine) {
+    Optional<List<MatchingInstance>> read(LeaseStateMachine machine) {
         return isPrimary
                 ? machine.view(pool).map(PoolQuestion::primary)
                 : machine.instances(pool, Optional.empty(), MAX_INSTANCES).map(PoolQuestion::live);
     }
 
     /** A primary that was asked to stop still holds the lease, but may give it up at any moment. */
-    private static List<Found> primary(PoolView view) {
+    private static List<MatchingInstance> primary(PoolView view) {
         int maxTtlSeconds = view.leaseState() instanceof LeaseState.Draining ? 0 : MAX_PRIMARY_TTL_SECONDS;
         return view
                 .primary()
-                .map(primary -> new Found(primary.address(), view.leaseRemainingMillis(), maxTtlSeconds))
+                .map(primary -> new MatchingInstance(primary.address(), view.leaseRemainingMillis(), maxTtlSeconds))
                 .stream()
                 .toList();
     }
 
-    private static List<Found> live(List<InstanceView> instances) {
+    private static List<MatchingInstance> live(List<InstanceView> instances) {
         return instances.stream()
                 .filter(InstanceView::live)
-                .map(instance -> new Found(instance.attributes().address(), Long.MAX_VALUE, DnsZone.TTL_SECONDS))
+                .map(instance ->
+                        new MatchingInstance(instance.attributes().address(), Long.MAX_VALUE, DnsZone.TTL_SECONDS))
                 .toList();
     }
 
@@ -65,7 +66,7 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
      *
      * @param ageMillis upper limit of the time since that state
      */
-    DnsAnswer answer(List<Found> found, long ageMillis, DnsZone zone) {
+    DnsAnswer answer(List<MatchingInstance> found, long ageMillis, DnsZone zone) {
         return DnsAnswer.of(found.stream()
                 .filter(each -> each.certainMillis() > ageMillis)
                 .flatMap(each -> InstanceAddress.parse(each.address()).stream()
@@ -73,19 +74,21 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
                 .toList());
     }
 
-    private static int ttlSeconds(Found found, long ageMillis) {
+    private static int ttlSeconds(MatchingInstance found, long ageMillis) {
         long seconds = (found.certainMillis() - ageMillis - TRAVEL_MILLIS) / 1_000;
         return (int) Math.max(0, Math.min(seconds, found.maxTtlSeconds()));
     }
 
     /** A name with a CNAME has no other records (RFC 1034), so the SRV record is then only at the name of a service. */
-    private Stream<Data> record(InstanceAddress address, int ttlSeconds, DnsZone zone) {
+    private Stream<ResourceRecord> record(InstanceAddress address, int ttlSeconds, DnsZone zone) {
         boolean isAlias = isPrimary && !isService && address.isDomainName();
         if (isAlias) {
-            return Stream.of(new Data(DnsRecordType.CNAME, ttlSeconds, DnsZone.encode(address.host())));
+            return Stream.of(new ResourceRecord(DnsRecordType.CNAME, ttlSeconds, DnsZone.encode(address.host())));
         }
         if (type.equals(DnsRecordType.SRV)) {
-            return address.port() == 0 ? Stream.of() : Stream.of(new Data(type, ttlSeconds, service(address, zone)));
+            return address.port() == 0
+                    ? Stream.of()
+                    : Stream.of(new ResourceRecord(type, ttlSeconds, service(address, zone)));
         }
         return isService || address.isDomainName()
                 ? Stream.of()

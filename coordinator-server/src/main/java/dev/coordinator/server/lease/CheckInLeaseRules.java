@@ -125,8 +125,8 @@ final class CheckInLeaseRules {
             return granted();
         }
         transitions.fillVacancy();
-        RoleAssignment aside = nonHolder(reasonToStandBy());
-        return reportedEpoch instanceof ReportedEpoch.Claimed ? aside.withImmediateStop() : aside;
+        RoleAssignment standby = nonHolder(reasonToStandBy());
+        return reportedEpoch instanceof ReportedEpoch.Claimed ? standby.withImmediateStop() : standby;
     }
 
     private boolean wantsLease() {

@@ -18,15 +18,15 @@ final class DeadlineQueue {
     /** Number of outdated entries that are always tolerated, regardless of the number of pools. */
     private static final int MAX_OLD_PLACES = 16;
 
-    private final PriorityQueue<Entry> entries = new PriorityQueue<>();
+    private final PriorityQueue<PoolDeadline> entries = new PriorityQueue<>();
     private int filed;
 
     /** Schedules {@code pool} for {@code due} or earlier. */
     void schedule(Pool pool, ClusterTime due) {
-        Entry before = pool.deadlineEntry();
+        PoolDeadline before = pool.deadlineEntry();
         if (before == null ? !due.equals(ClusterTime.NEVER) : before.when.isAfter(due)) {
             filed += before == null ? 1 : 0;
-            Entry entry = new Entry(due, pool);
+            PoolDeadline entry = new PoolDeadline(due, pool);
             pool.setDeadlineEntry(entry);
             entries.add(entry);
             removeStaleEntries();
@@ -56,7 +56,7 @@ final class DeadlineQueue {
     /** Removes and returns the pools scheduled until {@code now}, in order of name. */
     List<Pool> pollDue(ClusterTime now) {
         List<Pool> due = new ArrayList<>();
-        Entry first = entries.peek();
+        PoolDeadline first = entries.peek();
         while (first != null && !first.when.isAfter(now)) {
             entries.remove();
             if (isCurrent(first)) {
@@ -71,7 +71,7 @@ final class DeadlineQueue {
 
     /** Time of the first entry; {@link ClusterTime#NEVER} if there is none. */
     ClusterTime next() {
-        Entry first = entries.peek();
+        PoolDeadline first = entries.peek();
         while (first != null && !isCurrent(first)) {
             entries.remove();
             first = entries.peek();
@@ -79,22 +79,22 @@ final class DeadlineQueue {
         return first == null ? ClusterTime.NEVER : first.when;
     }
 
-    private static boolean isCurrent(Entry entry) {
+    private static boolean isCurrent(PoolDeadline entry) {
         return entry.pool.deadlineEntry() == entry;
     }
 
     /** Scheduled check of a pool. The pool refers to its current entry. */
-    static final class Entry implements Comparable<Entry> {
+    static final class PoolDeadline implements Comparable<PoolDeadline> {
         private final ClusterTime when;
         private final Pool pool;
 
-        Entry(ClusterTime when, Pool pool) {
+        PoolDeadline(ClusterTime when, Pool pool) {
             this.when = when;
             this.pool = pool;
         }
 
         @Override
-        public int compareTo(Entry other) {
+        public int compareTo(PoolDeadline other) {
             return when.compareTo(other.when);
         }
     }

@@ -39,7 +39,7 @@ final class FailoverForecast {
     }
 
     Explanation explain() {
-        FailoverSimulation failoverSimulation = sequel();
+        FailoverSimulation failoverSimulation = simulate();
         Optional<InstanceId> next = failoverSimulation.next();
         return new Explanation(
                 PoolView.of(pool, now),
@@ -56,7 +56,7 @@ final class FailoverForecast {
     }
 
     /** Overdue instances may have failed. They count only if no other instance could ever become primary. */
-    private FailoverSimulation sequel() {
+    private FailoverSimulation simulate() {
         FailoverSimulation failoverSimulation =
                 new FailoverSimulation(pool, now, wallMillis, rules, instance -> instance.isFresh(now));
         return failoverSimulation.next().isPresent()
@@ -135,10 +135,10 @@ final class FailoverForecast {
          * Runs the simulation.
          *
          * @param inForce rules that the cluster uses
-         * @param comes the instances that continue to check in on time; the primary never does
+         * @param checksIn the instances that continue to check in on time; the primary never does
          */
         FailoverSimulation(
-                Pool original, ClusterTime now, long wallMillis, RulesVersion inForce, Predicate<Instance> comes) {
+                Pool original, ClusterTime now, long wallMillis, RulesVersion inForce, Predicate<Instance> checksIn) {
             this.idAllocator = new IdAllocator(inForce);
             this.pool = Pool.from(original.snapshot());
             this.start = now;
@@ -146,7 +146,7 @@ final class FailoverForecast {
             this.wallMillis = wallMillis;
             this.lostPrimary = original.held().map(held -> held.grant().primary());
             original.instances().stream()
-                    .filter(comes)
+                    .filter(checksIn)
                     .map(Instance::id)
                     .filter(id -> !original.isPrimary(id))
                     .forEach(timely::add);

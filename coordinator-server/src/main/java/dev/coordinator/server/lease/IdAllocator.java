@@ -109,76 +109,76 @@ final class IdAllocator {
      */
     static final class HandleTable {
 
-        private static final int MIN_PLACES = 16;
+        private static final int MIN_SLOTS = 16;
 
         /** 2^64 divided by the golden ratio: distributes consecutive numbers evenly (Knuth, TAOCP 3, 6.4). */
         private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-        private @Nullable Instance[] places = new Instance[MIN_PLACES];
+        private @Nullable Instance[] slots = new Instance[MIN_SLOTS];
         private int size;
 
         Optional<Instance> find(RenewalHandle renewalHandle) {
-            return Optional.ofNullable(places[placeOf(renewalHandle.number())]);
+            return Optional.ofNullable(slots[slotOf(renewalHandle.number())]);
         }
 
         /** Index of the instance with that handle, or of the slot where it belongs. */
-        private int placeOf(long handle) {
-            int place = firstPlace(handle);
-            for (Instance instance = places[place];
+        private int slotOf(long handle) {
+            int slot = firstSlot(handle);
+            for (Instance instance = slots[slot];
                     instance != null && instance.handleNumber() != handle;
-                    instance = places[place]) {
-                place = next(place);
+                    instance = slots[slot]) {
+                slot = next(slot);
             }
-            return place;
+            return slot;
         }
 
-        private int firstPlace(long handle) {
-            return (int) ((handle * SPREAD) >>> (Long.numberOfLeadingZeros(places.length) + 1));
+        private int firstSlot(long handle) {
+            return (int) ((handle * SPREAD) >>> (Long.numberOfLeadingZeros(slots.length) + 1));
         }
 
-        private int next(int place) {
-            return (place + 1) & (places.length - 1);
+        private int next(int slot) {
+            return (slot + 1) & (slots.length - 1);
         }
 
         /** Adds an instance, which must have a handle. */
         void put(Instance instance) {
-            int place = placeOf(instance.handleNumber());
-            size += places[place] == null ? 1 : 0;
-            places[place] = instance;
-            if (size > places.length / 2) {
-                resize(places.length * 2);
+            int slot = slotOf(instance.handleNumber());
+            size += slots[slot] == null ? 1 : 0;
+            slots[slot] = instance;
+            if (size > slots.length / 2) {
+                resize(slots.length * 2);
             }
         }
 
         /** Removes an instance. Must be called while it still has its handle; no effect if it has none. */
         void remove(Instance instance) {
-            int free = placeOf(instance.handleNumber());
-            if (places[free] == null) {
+            int free = slotOf(instance.handleNumber());
+            if (slots[free] == null) {
                 return;
             }
             size--;
-            places[free] = null;
-            for (int place = next(free); places[place] != null; place = next(place)) {
-                moveUp(place);
+            slots[free] = null;
+            for (int slot = next(free); slots[slot] != null; slot = next(slot)) {
+                moveUp(slot);
             }
-            if (size < places.length / 8 && places.length > MIN_PLACES) {
-                resize(places.length / 2);
+            if (size < slots.length / 8 && slots.length > MIN_SLOTS) {
+                resize(slots.length / 2);
             }
         }
 
         /** Moves an entry behind a slot that has become free, if it could not be found otherwise. */
-        private void moveUp(int place) {
-            Instance instance = places[place];
-            places[place] = null;
-            places[placeOf(instance.handleNumber())] = instance;
+        private void moveUp(int slot) {
+            Instance instance = slots[slot];
+            slots[slot] = null;
+            slots[slotOf(instance.handleNumber())] = instance;
         }
 
         private void resize(int length) {
-            @Nullable Instance[] old = places;
-            places = new Instance[length];
+            @Nullable Instance[] old = slots;
+            slots = new Instance[length];
             for (Instance instance : old) {
                 if (instance != null) {
-                    places[placeOf(instance.handleNumber())] = instance;
+                    slots[slotOf(instance.handleNumber())] = instance;
                 }
             }
         }

@@ -160,11 +160,12 @@ final class Instance {
 
     /** Records a check-in of a replaced incarnation; returns whether this duplicate is new. */
     boolean recordDuplicateId(IncarnationInfo other, long wallMillis) {
-        boolean news = duplicateId.map(DuplicateId::other).filter(other::equals).isEmpty();
-        if (news) {
+        boolean update =
+                duplicateId.map(DuplicateId::other).filter(other::equals).isEmpty();
+        if (update) {
             duplicateId = Optional.of(new DuplicateId(incarnationInfo(), other, wallMillis));
         }
-        return news;
+        return update;
     }
 
     private ClusterTime lostAt() {
@@ -226,9 +227,9 @@ final class Instance {
 
     /** Records the claim of a foreign epoch; returns whether it is new. */
     boolean recordForeignClaim(long claimed) {
-        boolean news = claimedForeignEpoch != claimed;
+        boolean update = claimedForeignEpoch != claimed;
         claimedForeignEpoch = claimed;
-        return news;
+        return update;
     }
 
     /** Epochs up to this one may have been granted to it, even if they are missing in the history of the pool. */

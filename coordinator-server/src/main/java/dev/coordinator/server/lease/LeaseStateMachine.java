@@ -190,12 +190,12 @@ public final class LeaseStateMachine {
      *
      * @param prefix of the names; may be empty
      * @param after returns only pools after this name
-     * @param most maximum number of pools
+     * @param max maximum number of pools
      */
-    public List<PoolView> list(String prefix, Optional<PoolName> after, int most) {
+    public List<PoolView> list(String prefix, Optional<PoolName> after, int max) {
         List<PoolView> views = new ArrayList<>();
         for (Pool pool : pools.from(prefix, after).values()) {
-            if (views.size() == most || !pool.name().value().startsWith(prefix)) {
+            if (views.size() == max || !pool.name().value().startsWith(prefix)) {
                 break;
             }
             views.add(PoolView.of(pool, time));
@@ -211,27 +211,27 @@ public final class LeaseStateMachine {
      * Adds pools to the statistics, in order of name.
      *
      * @param after adds only pools after this name
-     * @param most maximum number of pools
+     * @param max maximum number of pools
      * @return the last pool added, if there may be more; otherwise empty
      */
-    public Optional<PoolName> addStatistics(Optional<PoolName> after, int most, StateStatistics stateStatistics) {
+    public Optional<PoolName> addStatistics(Optional<PoolName> after, int max, StateStatistics stateStatistics) {
         int counted = 0;
         for (Pool pool : pools.from("", after).values()) {
             stateStatistics.add(pool);
             counted++;
-            if (counted == most) {
+            if (counted == max) {
                 return Optional.of(pool.name());
             }
         }
         return Optional.empty();
     }
 
-    /** Lists up to {@code most} instances of a pool in order of id, starting after {@code after}. */
-    public Optional<List<InstanceView>> instances(PoolName name, Optional<InstanceId> after, int most) {
+    /** Lists up to {@code max} instances of a pool in order of id, starting after {@code after}. */
+    public Optional<List<InstanceView>> instances(PoolName name, Optional<InstanceId> after, int max) {
         return pools.find(name).map(pool -> {
             List<Instance> rest = pool.instancesAfter(after);
             return rest.stream()
-                    .limit(most)
+                    .limit(max)
                     .map(instance -> InstanceView.of(instance, time))
                     .toList();
         });

@@ -74,9 +74,9 @@ final class OperationProcessor {
     }
 
     private CommandResult switchOver(Operation.Switchover switchover) {
-        Optional<CommandResult> unfit = rejectUnfitTarget(switchover.to());
-        if (unfit.isPresent()) {
-            return unfit.get();
+        Optional<CommandResult> rejection = rejectIneligibleTarget(switchover.to());
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         if (pool.leaseState() instanceof LeaseState.Draining draining) {
             return retarget(draining, switchover.to());
@@ -136,18 +136,18 @@ final class OperationProcessor {
 
     private CommandResult failOver(Operation.Failover failover) {
         long epoch = pool.held().map(held -> held.grant().epoch().number()).orElse(0L);
-        long meant = failover.from().orElse(epoch);
-        if (meant != epoch) {
+        long requested = failover.from().orElse(epoch);
+        if (requested != epoch) {
             return CommandResult.Rejected.of(
-                    RejectionReason.WRONG_EPOCH, "epoch", Long.toString(epoch), Long.toString(meant));
+                    RejectionReason.WRONG_EPOCH, "epoch", Long.toString(epoch), Long.toString(requested));
         }
         if (pool.leaseState() instanceof LeaseState.Quiet && !failover.unsafeNow()) {
             return CommandResult.Rejected.of(
                     RejectionReason.POOL_QUIET, "unsafe_now", "true, because no lease is granted yet", "false");
         }
-        Optional<CommandResult> unfit = rejectUnfitTarget(failover.to());
-        if (unfit.isPresent()) {
-            return unfit.get();
+        Optional<CommandResult> rejection = rejectIneligibleTarget(failover.to());
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         Optional<InstanceId> successor = chooseSuccessor(failover.to());
         if (successor.isEmpty()) {
@@ -316,8 +316,8 @@ final class OperationProcessor {
     }
 
     /** Ends the current run, if it is the named one or none is named; returns the refusal if another run is current. */
-    private Optional<CommandResult> evict(Instance instance, Optional<IncarnationId> meant) {
-        IncarnationId run = meant.orElse(instance.incarnation());
+    private Optional<CommandResult> evict(Instance instance, Optional<IncarnationId> requested) {
+        IncarnationId run = requested.orElse(instance.incarnation());
         if (!run.equals(instance.incarnation())) {
             return instance.isEnded(run) ? Optional.empty() : Optional.of(wrongIncarnation(run));
         }
@@ -396,7 +396,7 @@ final class OperationProcessor {
     }
 
     /** Rejection, if the named instance cannot be primary. */
-    private Optional<CommandResult> rejectUnfitTarget(Optional<InstanceId> named) {
+    private Optional<CommandResult> rejectIneligibleTarget(Optional<InstanceId> named) {
         if (named.isEmpty()) {
             return Optional.empty();
         }
@@ -406,13 +406,15 @@ final class OperationProcessor {
             return Optional.of(unknownInstance("to", id));
         }
         if (pool.isPrimary(id)) {
-            return Optional.of(rejectUnfitTarget(id, "is primary"));
+            return Optional.of(rejectIneligibleTarget(id, "is primary"));
         }
         Instance instance = known.get();
-        return instance.isEligible() ? Optional.empty() : Optional.of(rejectUnfitTarget(id, instance.whyNotEligible()));
+        return instance.isEligible()
+                ? Optional.empty()
+                : Optional.of(rejectIneligibleTarget(id, instance.whyNotEligible()));
     }
 
-    private static CommandResult rejectUnfitTarget(InstanceId id, String why) {
+    private static CommandResult rejectIneligibleTarget(InstanceId id, String why) {
         return CommandResult.Rejected.of(
                 RejectionReason.UNFIT_TARGET,
                 "to",

@@ -37,7 +37,7 @@ final class Pool {
     private Optional<ScheduledSwitchover> scheduledSwitchover = Optional.empty();
     private ClusterTime failbackNotBefore = ClusterTime.ZERO;
     private List<DualClaim> dualClaims = List.of();
-    private DeadlineQueue.@Nullable Entry entry;
+    private DeadlineQueue.@Nullable PoolDeadline entry;
 
     Pool(PoolName name, LeaseState leaseState) {
         this.name = name;
@@ -75,11 +75,11 @@ final class Pool {
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
-    DeadlineQueue.@Nullable Entry deadlineEntry() {
+    DeadlineQueue.@Nullable PoolDeadline deadlineEntry() {
         return entry;
     }
 
-    void setDeadlineEntry(DeadlineQueue.@Nullable Entry newEntry) {
+    void setDeadlineEntry(DeadlineQueue.@Nullable PoolDeadline newEntry) {
         entry = newEntry;
     }
 

@@ -41,9 +41,9 @@ public record PoolName(String value) implements Comparable<PoolName> {
 
         private NameRules() {}
 
-        static void require(String what, String value, int most) {
-            if (value.isEmpty() || value.length() > most) {
-                throw new IllegalArgumentException(what + " has 1 to " + most + " characters, not " + value.length());
+        static void require(String what, String value, int max) {
+            if (value.isEmpty() || value.length() > max) {
+                throw new IllegalArgumentException(what + " has 1 to " + max + " characters, not " + value.length());
             }
             if (value.charAt(0) == '/' || value.charAt(value.length() - 1) == '/') {
                 throw new IllegalArgumentException(what + " neither begins nor ends with '/': \"" + value + '"');

@@ -178,9 +178,9 @@ public record PoolSettings(
             return Math.max(-YEAR, Math.min(YEAR, millis));
         }
 
-        private static void checkRange(List<Violation> found, String field, long value, long least, long most) {
-            if (value < least || value > most) {
-                found.add(new Violation(field, least + " to " + most, Long.toString(value)));
+        private static void checkRange(List<Violation> found, String field, long value, long min, long max) {
+            if (value < min || value > max) {
+                found.add(new Violation(field, min + " to " + max, Long.toString(value)));
             }
         }
     }

@@ -146,25 +146,25 @@ final class Ranking implements Comparator<Instance> {
         return rankedCandidates;
     }
 
-    /** Explains the choice that would be made if the holder of the lease failed; {@code most} candidates at most. */
-    List<RankedCandidate> explainFailover(Optional<InstanceId> holder, Optional<Instance> chosen, int most) {
+    /** Explains the choice that would be made if the holder of the lease failed; {@code max} candidates at most. */
+    List<RankedCandidate> explainFailover(Optional<InstanceId> holder, Optional<Instance> chosen, int max) {
         List<RankedCandidate> rankedCandidates = new ArrayList<>();
         chosen.ifPresent(
                 instance -> rankedCandidates.add(new RankedCandidate(instance.id(), RankedCandidate.Verdict.CHOSEN)));
         Predicate<Instance> isOther =
                 instance -> holder.filter(instance.id()::equals).isEmpty()
                         && chosen.filter(instance::equals).isEmpty();
-        addOthers(rankedCandidates, chosen, isOther, most);
+        addOthers(rankedCandidates, chosen, isOther, max);
         return rankedCandidates;
     }
 
     private void addOthers(
-            List<RankedCandidate> rankedCandidates, Optional<Instance> chosen, Predicate<Instance> which, int most) {
+            List<RankedCandidate> rankedCandidates, Optional<Instance> chosen, Predicate<Instance> which, int max) {
         pool.instances().stream()
                 .filter(which)
                 .sorted(Comparator.comparing((Instance instance) -> !mayBecomePrimary(instance))
                         .thenComparing(this))
-                .limit(most - rankedCandidates.size())
+                .limit(max - rankedCandidates.size())
                 .forEach(instance ->
                         rankedCandidates.add(new RankedCandidate(instance.id(), verdict(instance, chosen))));
     }

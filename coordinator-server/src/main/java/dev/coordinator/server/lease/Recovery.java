@@ -34,26 +34,26 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     private static final long MAX_EPOCH = LeaseEpoch.LIMIT - (1L << 32);
 
     /** Result of a recovery. */
-    public sealed interface Outcome {
+    public sealed interface RecoveryResult {
 
         /** State for a new cluster. */
-        record Recovered(StateSnapshot snapshot) implements Outcome {}
+        record Recovered(StateSnapshot snapshot) implements RecoveryResult {}
 
         /** The recovery was rejected. */
-        record Refused(List<Violation> violations) implements Outcome {
-            public Refused {
+        record Unrecoverable(List<Violation> violations) implements RecoveryResult {
+            public Unrecoverable {
                 violations = List.copyOf(violations);
             }
         }
     }
 
     /** Recovers a state. The result is the same for the same arguments, byte for byte (S8). */
-    public Outcome recover(StateSnapshot stored) {
+    public RecoveryResult recover(StateSnapshot stored) {
         long lastEpoch = Math.max(lowerBoundForEpochs(stored), epochFloor);
         List<Violation> violations = violations(stored, lastEpoch);
         return violations.isEmpty()
-                ? new Outcome.Recovered(recovered(stored, lastEpoch))
-                : new Outcome.Refused(violations);
+                ? new RecoveryResult.Recovered(recovered(stored, lastEpoch))
+                : new RecoveryResult.Unrecoverable(violations);
     }
 
     /**

@@ -47,7 +47,7 @@ public final class StateStatistics {
     private final Map<InstanceState, Integer> instances = new EnumMap<>(InstanceState.class);
     private int paused;
     private final List<PoolStatistics> first = new ArrayList<>();
-    private final int most;
+    private final int max;
     private int all;
     private int withoutSuccessor;
 
@@ -55,9 +55,9 @@ public final class StateStatistics {
         this(0);
     }
 
-    /** Also keeps separate figures of the first {@code most} pools. */
-    public StateStatistics(int most) {
-        this.most = most;
+    /** Also keeps separate figures of the first {@code max} pools. */
+    public StateStatistics(int max) {
+        this.max = max;
         for (PoolState state : PoolState.values()) {
             pools.put(state, 0);
         }
@@ -104,7 +104,7 @@ public final class StateStatistics {
         }
         withoutSuccessor += pool.held().isPresent() && candidates == 0 ? 1 : 0;
         all++;
-        if (first.size() < most) {
+        if (first.size() < max) {
             first.add(new PoolStatistics(
                     pool.name(),
                     pool.held().map(held -> held.grant().epoch().number()).orElse(0L),

@@ -9,7 +9,7 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.Reason;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
@@ -62,11 +62,11 @@ public final class ClusterMembershipService {
             if (known.filter(clusterMember -> clusterMember.isAt(api, raft)).isPresent()) {
                 callback.accept(new MembershipResult.Accepted(roster));
             } else if (known.isPresent()) {
-                reject(callback, Reason.KNOWN_NODE, alreadyMember(known.get()));
+                reject(callback, MembershipRejection.KNOWN_NODE, alreadyMember(known.get()));
             } else if (!voterView.hasQuorumAfterAdding()) {
                 reject(
                         callback,
-                        Reason.QUORUM_AT_RISK,
+                        MembershipRejection.QUORUM_AT_RISK,
                         voterView.describe() + ", too few for a cluster of " + (voterView.size() + 1)
                                 + "; first repair the unreachable ones, or remove one");
             } else {
@@ -87,14 +87,14 @@ public final class ClusterMembershipService {
         if (found.isEmpty()) {
             reject(
                     callback,
-                    Reason.NOT_REACHED,
+                    MembershipRejection.NOT_REACHED,
                     "no node of this cluster responds at " + raft + "; on node " + id
                             + " run `coordinator-server join` and start it first, and check cluster.id, raft.listen"
                             + " and the network between the nodes");
         } else if (!found.get().node().equals(id)) {
             reject(
                     callback,
-                    Reason.OTHER_NODE_THERE,
+                    MembershipRejection.OTHER_NODE_THERE,
                     "the node at " + raft + " is " + found.get().node() + ", not " + id);
         } else {
             ClusterMember clusterMember = new ClusterMember(id, found.get().folder(), api, raft, MemberState.JOINING);
@@ -110,7 +110,7 @@ public final class ClusterMembershipService {
         executor.execute(() -> {
             Roster roster = rosterHolder.replicated();
             Optional<ClusterMember> joining = roster.member(id)
-                    .filter(clusterMember -> clusterMember.withState() == MemberState.JOINING && isLeader());
+                    .filter(clusterMember -> clusterMember.state() == MemberState.JOINING && isLeader());
             if (joining.isPresent()) {
                 // No need to wait for a stable state: the change in progress is this node's own.
                 propose(roster, removed(joining.get(), requester), callback);
@@ -128,13 +128,13 @@ public final class ClusterMembershipService {
         whenStable(callback, (roster, voterView) -> {
             Optional<ClusterMember> known = roster.member(id);
             if (known.isEmpty()) {
-                reject(callback, Reason.UNKNOWN_NODE, "no node of this cluster has the id " + id);
-            } else if (known.get().withState() == MemberState.LEAVING) {
+                reject(callback, MembershipRejection.UNKNOWN_NODE, "no node of this cluster has the id " + id);
+            } else if (known.get().state() == MemberState.LEAVING) {
                 callback.accept(new MembershipResult.Accepted(roster));
             } else if (!voterView.hasQuorumAfterRemoving(id)) {
                 reject(
                         callback,
-                        Reason.QUORUM_AT_RISK,
+                        MembershipRejection.QUORUM_AT_RISK,
                         voterView.size() == 1
                                 ? "node " + id + " is the last one"
                                 : voterView.describe() + ": without node " + id + " there would be no quorum");
@@ -150,13 +150,13 @@ public final class ClusterMembershipService {
         whenStable(callback, (roster, voterView) -> {
             Optional<ClusterMember> known = roster.member(id);
             if (known.isEmpty()) {
-                reject(callback, Reason.UNKNOWN_NODE, "no node of this cluster has the id " + id);
+                reject(callback, MembershipRejection.UNKNOWN_NODE, "no node of this cluster has the id " + id);
             } else if (known.get().isAt(api, raft)) {
                 callback.accept(new MembershipResult.Accepted(roster));
             } else if (voterView.size() > 1 && !raft.equals(known.get().raft()) && !voterView.hasQuorumWithout(id)) {
                 reject(
                         callback,
-                        Reason.QUORUM_AT_RISK,
+                        MembershipRejection.QUORUM_AT_RISK,
                         voterView.describe() + ": while node " + id + " moves there would be no quorum");
             } else {
                 propose(
@@ -177,19 +177,20 @@ public final class ClusterMembershipService {
         executor.execute(() -> {
             Roster roster = rosterHolder.current();
             List<ClusterMember> voters = roster.members().values().stream()
-                    .filter(clusterMember -> clusterMember.withState() != MemberState.JOINING)
+                    .filter(clusterMember -> clusterMember.state() != MemberState.JOINING)
                     .toList();
             List<ClusterMember> others = voters.stream()
                     .filter(clusterMember -> !clusterMember.id().equals(self))
                     .toList();
             new LeaderCandidates(others, candidates -> {
                         boolean votes = others.size() < voters.size();
-                        if (votes && candidates.countFit() < VoterView.quorum(voters.size())) {
-                            String why = candidates.describeUnfit();
+                        if (votes && candidates.countAvailable() < VoterView.quorum(voters.size())) {
+                            String why = candidates.describeUnavailable();
                             reject(
                                     callback,
-                                    Reason.QUORUM_AT_RISK,
-                                    "node " + self + " must not be stopped: without it only " + candidates.countFit()
+                                    MembershipRejection.QUORUM_AT_RISK,
+                                    "node " + self + " must not be stopped: without it only "
+                                            + candidates.countAvailable()
                                             + " of " + voters.size() + " voters remain, which is no quorum"
                                             + (why.isEmpty() ? "" : "; " + why));
                         } else {
@@ -207,23 +208,30 @@ public final class ClusterMembershipService {
      * @param to empty: the most up-to-date node that is not being drained
      */
     public void transferLeadership(NodeId self, Optional<NodeId> to, Consumer<MembershipResult> callback) {
-        whenStable(callback, Reason.NOT_NOW, ClusterMembershipService::transferBlocked, (roster, voterView) -> {
-            Optional<ClusterMember> named = to.flatMap(roster::member).filter(voterView::contains);
-            if (to.isPresent() && named.isEmpty()) {
-                reject(callback, Reason.UNKNOWN_NODE, "no voter of this cluster has the id " + to.get());
-            } else if (to.isPresent() && !voterView.reachable().contains(to.get())) {
-                reject(callback, Reason.NOT_REACHED, "node " + to.get() + " is unreachable");
-            } else if (to.equals(Optional.of(self))) {
-                callback.accept(new MembershipResult.Accepted(roster));
-            } else {
-                List<ClusterMember> candidates =
-                        named.map(List::of).orElseGet(() -> voterView.candidatesExcept(self, roster));
-                new LeaderCandidates(
-                                candidates,
-                                leaderCandidates -> transferLeadership(roster, to, leaderCandidates, callback))
-                        .query(voterConfiguration, executor);
-            }
-        });
+        whenStable(
+                callback,
+                MembershipRejection.NOT_NOW,
+                ClusterMembershipService::transferBlocked,
+                (roster, voterView) -> {
+                    Optional<ClusterMember> named = to.flatMap(roster::member).filter(voterView::contains);
+                    if (to.isPresent() && named.isEmpty()) {
+                        reject(
+                                callback,
+                                MembershipRejection.UNKNOWN_NODE,
+                                "no voter of this cluster has the id " + to.get());
+                    } else if (to.isPresent() && !voterView.reachable().contains(to.get())) {
+                        reject(callback, MembershipRejection.NOT_REACHED, "node " + to.get() + " is unreachable");
+                    } else if (to.equals(Optional.of(self))) {
+                        callback.accept(new MembershipResult.Accepted(roster));
+                    } else {
+                        List<ClusterMember> candidates =
+                                named.map(List::of).orElseGet(() -> voterView.candidatesExcept(self, roster));
+                        new LeaderCandidates(
+                                        candidates,
+                                        leaderCandidates -> transferLeadership(roster, to, leaderCandidates, callback))
+                                .query(voterConfiguration, executor);
+                    }
+                });
     }
 
     private void transferLeadership(
@@ -236,19 +244,20 @@ public final class ClusterMembershipService {
             voterConfiguration
                     .transferLeadership(best.get())
                     .ifPresentOrElse(
-                            why -> reject(callback, Reason.NOT_NOW, transferBlocked(roster) + " (" + why + ")"),
+                            why -> reject(
+                                    callback, MembershipRejection.NOT_NOW, transferBlocked(roster) + " (" + why + ")"),
                             () -> callback.accept(new MembershipResult.Accepted(roster)));
         } else if (to.filter(leaderCandidates::isBeingDrained).isPresent()) {
             reject(
                     callback,
-                    Reason.DRAINED,
+                    MembershipRejection.DRAINED,
                     "node " + to.get()
                             + " is being drained and would transfer leadership away immediately; end its drain first");
         } else {
-            String why = leaderCandidates.describeUnfit();
+            String why = leaderCandidates.describeUnavailable();
             reject(
                     callback,
-                    Reason.NOT_REACHED,
+                    MembershipRejection.NOT_REACHED,
                     (to.isPresent() ? "node " : "no other voter can lead: ")
                             + (why.isEmpty() ? "none is reachable" : why));
         }
@@ -256,17 +265,17 @@ public final class ClusterMembershipService {
 
     /** Calls {@code then} with the present roster if this node leads and no other change is in progress. */
     private void whenStable(Consumer<MembershipResult> callback, BiConsumer<Roster, VoterView> then) {
-        whenStable(callback, Reason.CHANGE_UNDER_WAY, ClusterMembershipService::changeInProgress, then);
+        whenStable(callback, MembershipRejection.CHANGE_UNDER_WAY, ClusterMembershipService::changeInProgress, then);
     }
 
     private void whenStable(
             Consumer<MembershipResult> callback,
-            Reason unsettled,
+            MembershipRejection unsettled,
             Function<Roster, String> why,
             BiConsumer<Roster, VoterView> then) {
         executor.execute(() -> {
             if (!isLeader()) {
-                reject(callback, Reason.NOT_LEADER, "only the leader can do this");
+                reject(callback, MembershipRejection.NOT_LEADER, "only the leader can do this");
                 return;
             }
             voterConfiguration.readStableVoters(voterView -> executor.execute(() -> {
@@ -289,21 +298,22 @@ public final class ClusterMembershipService {
         Optional<ClusterMember> changing = present.memberInTransition()
                 .filter(clusterMember -> !clusterMember.id().equals(id));
         if (changing.isPresent()) {
-            reject(callback, Reason.CHANGE_UNDER_WAY, changeInProgress(present));
+            reject(callback, MembershipRejection.CHANGE_UNDER_WAY, changeInProgress(present));
             return;
         }
         RosterUpdate next;
         try {
             next = RosterUpdate.after(present, change);
         } catch (IllegalArgumentException broken) {
-            reject(callback, Reason.BROKEN_RULE, String.valueOf(broken.getMessage()));
+            reject(callback, MembershipRejection.BROKEN_RULE, String.valueOf(broken.getMessage()));
             return;
         }
         rosterProposer.proposeRoster(next, new UpdateCallback() {
             @Override
             public void applied(boolean inForce) {
                 if (!inForce) {
-                    executor.execute(() -> reject(callback, Reason.CHANGE_UNDER_WAY, "another change came first"));
+                    executor.execute(
+                            () -> reject(callback, MembershipRejection.CHANGE_UNDER_WAY, "another change came first"));
                     return;
                 }
                 LOG.info(
@@ -324,7 +334,7 @@ public final class ClusterMembershipService {
     private static String changeInProgress(Roster roster) {
         return roster.memberInTransition()
                 .map(clusterMember -> "node " + clusterMember.id() + " is "
-                        + (clusterMember.withState() == MemberState.JOINING ? "joining" : "leaving")
+                        + (clusterMember.state() == MemberState.JOINING ? "joining" : "leaving")
                         + "; only one change at a time is possible: wait for it, or remove the node")
                 .orElse("the voters are changing at the moment; try again");
     }
@@ -345,7 +355,7 @@ public final class ClusterMembershipService {
     private static String transferBlocked(Roster roster) {
         return "leadership can't be transferred at the moment; try again "
                 + roster.memberInTransition()
-                        .map(clusterMember -> clusterMember.withState() == MemberState.JOINING
+                        .map(clusterMember -> clusterMember.state() == MemberState.JOINING
                                 ? "when node " + clusterMember.id() + " has caught up and votes, or remove that node"
                                 : "when node " + clusterMember.id() + " has left")
                         .orElse("shortly");
@@ -357,10 +367,10 @@ public final class ClusterMembershipService {
     }
 
     private boolean isLeader() {
-        return status.get().role() == LogStatus.Role.LEADER;
+        return status.get().role() == LogStatus.RaftRole.LEADER;
     }
 
-    private static void reject(Consumer<MembershipResult> callback, Reason reason, String why) {
+    private static void reject(Consumer<MembershipResult> callback, MembershipRejection reason, String why) {
         callback.accept(new MembershipResult.Rejected(reason, why));
     }
 
@@ -383,13 +393,13 @@ public final class ClusterMembershipService {
          *
          * @param message a sentence for the operator
          */
-        record Rejected(Reason reason, String message) implements MembershipResult {}
+        record Rejected(MembershipRejection reason, String message) implements MembershipResult {}
 
         /** The request failed, see {@link CommandFailure}. */
         record Failed(CommandFailure commandFailure) implements MembershipResult {}
 
         /** Reason for a rejection. The API reports the name of the constant. */
-        enum Reason {
+        enum MembershipRejection {
             /** This node does not lead, and only the leader can do it. */
             NOT_LEADER,
             /**

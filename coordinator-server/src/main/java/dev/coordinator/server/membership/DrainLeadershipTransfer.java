@@ -47,7 +47,7 @@ public final class DrainLeadershipTransfer {
     /** To be called periodically. */
     public void tick() {
         boolean due = monotonicNanos.getAsLong() - attemptAtNanos >= 0;
-        if (due && draining.getAsBoolean() && status.get().role() == LogStatus.Role.LEADER) {
+        if (due && draining.getAsBoolean() && status.get().role() == LogStatus.RaftRole.LEADER) {
             attemptAtNanos = monotonicNanos.getAsLong() + BETWEEN_ATTEMPTS_NANOS;
             clusterMembershipService.transferLeadership(self, Optional.empty(), DrainLeadershipTransfer::logResult);
         }

@@ -86,12 +86,12 @@ public final class LeaderCandidates {
     }
 
     /** Number of candidates that responded and are not being drained. */
-    int countFit() {
+    int countAvailable() {
         return ready.size();
     }
 
     /** Reasons for a message: "n2 is being drained, n3 does not respond"; empty if all are ready. */
-    String describeUnfit() {
+    String describeUnavailable() {
         return unavailable.entrySet().stream()
                 .map(each -> each.getKey() + " " + each.getValue())
                 .collect(Collectors.joining(", "));

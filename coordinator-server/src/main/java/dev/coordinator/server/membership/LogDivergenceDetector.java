@@ -77,7 +77,7 @@ final class LogDivergenceDetector {
         reported.keySet().retainAll(roster.members().keySet());
         differences.keySet().retainAll(roster.members().keySet());
         List<NodeId> voters = roster.members().values().stream()
-                .filter(clusterMember -> clusterMember.withState() != MemberState.JOINING)
+                .filter(clusterMember -> clusterMember.state() != MemberState.JOINING)
                 .map(ClusterMember::id)
                 .toList();
         adoptCommonOrigin(voters);

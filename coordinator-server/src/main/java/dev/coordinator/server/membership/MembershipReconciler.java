@@ -92,7 +92,7 @@ public final class MembershipReconciler {
 
     private void runTick() {
         Roster roster = rosterHolder.replicated();
-        boolean leads = status.get().role() == LogStatus.Role.LEADER;
+        boolean leads = status.get().role() == LogStatus.RaftRole.LEADER;
         if (!leads) {
             // The new leader finishes what this node started; JRaft may not report the end of it here.
             busy = false;
@@ -101,7 +101,7 @@ public final class MembershipReconciler {
             return;
         }
         roster.memberInTransition()
-                .filter(clusterMember -> clusterMember.withState() == MemberState.JOINING)
+                .filter(clusterMember -> clusterMember.state() == MemberState.JOINING)
                 .ifPresent(this::pollJoiningNode);
         if (busy || pauseUntilNanos - monotonicNanos.getAsLong() > 0) {
             return;
@@ -122,7 +122,7 @@ public final class MembershipReconciler {
             proposeRoster(RosterUpdate.first(rosterHolder.seed()));
         } else if (changing.isEmpty()) {
             busy = false;
-        } else if (changing.get().withState() == MemberState.JOINING) {
+        } else if (changing.get().state() == MemberState.JOINING) {
             join(roster, changing.get(), voterView);
         } else {
             leave(roster, changing.get(), voterView);
@@ -155,8 +155,8 @@ public final class MembershipReconciler {
                     Optional<String> error = leaderCandidates
                             .mostUpToDate()
                             .map(voterConfiguration::transferLeadership)
-                            .orElseGet(
-                                    () -> Optional.of("no other voter can lead: " + leaderCandidates.describeUnfit()));
+                            .orElseGet(() ->
+                                    Optional.of("no other voter can lead: " + leaderCandidates.describeUnavailable()));
                     reportProgress(self, 0, error.orElse(""));
                     endStep(error);
                 })
@@ -168,7 +168,7 @@ public final class MembershipReconciler {
             error.ifPresent(why -> LOG.info(
                     "event=membership-step-failed node={} standing={} why=\"{}\"",
                     clusterMember.id(),
-                    clusterMember.withState(),
+                    clusterMember.state(),
                     why));
             reportProgress(clusterMember.id(), lastKnownLogIndex(clusterMember.id()), error.orElse(""));
             endStep(error);

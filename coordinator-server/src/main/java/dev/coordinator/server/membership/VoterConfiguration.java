@@ -81,7 +81,7 @@ public interface VoterConfiguration {
         /** Reachable voters that may lead, except for {@code self}, ordered by id. */
         List<ClusterMember> candidatesExcept(NodeId self, Roster roster) {
             return roster.members().values().stream()
-                    .filter(clusterMember -> clusterMember.withState() == MemberState.MEMBER
+                    .filter(clusterMember -> clusterMember.state() == MemberState.MEMBER
                             && contains(clusterMember)
                             && reachable.contains(clusterMember.id())
                             && !clusterMember.id().equals(self))

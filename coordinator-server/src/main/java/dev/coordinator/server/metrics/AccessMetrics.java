@@ -48,7 +48,7 @@ public final class AccessMetrics implements AccessMeter {
     }
 
     @Override
-    public void authenticationFailed(AuthenticationFailure.Reason reason) {
+    public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {
         unauthenticated.labelValues(CheckInMetrics.label(reason)).inc();
     }
 

@@ -121,7 +121,7 @@ public final class MetricsRegistry {
      *
      * @param accept the value of HTTP's {@code Accept} header: selects OpenMetrics, or else Prometheus' text format
      */
-    public Page render(String accept) {
+    public MetricsPage render(String accept) {
         // A Prometheus server that prefers protobuf also accepts text. Protobuf is not offered, because its writer
         // needs another library.
         OpenMetricsTextFormatWriter openMetrics = formats.getOpenMetricsTextFormatWriter();
@@ -133,7 +133,7 @@ public final class MetricsRegistry {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Page(writer.getContentType(), out.toString(StandardCharsets.UTF_8));
+        return new MetricsPage(writer.getContentType(), out.toString(StandardCharsets.UTF_8));
     }
 
     /**
@@ -141,7 +141,7 @@ public final class MetricsRegistry {
      *
      * @param type the HTTP content type
      */
-    public record Page(String type, String text) {}
+    public record MetricsPage(String type, String text) {}
 
     /** Gauges of this node's status, read at every scrape. */
     static final class NodeStatusMetrics {

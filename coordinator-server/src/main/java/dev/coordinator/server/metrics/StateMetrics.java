@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Metrics of the replicated state as this node has applied it. Every node reports all pools and instances. */
 public final class StateMetrics {
 
-    private static final double MILLIS_A_SECOND = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
 
     private final Gauge pools;
     private final Gauge instances;
@@ -47,7 +47,7 @@ public final class StateMetrics {
      * @param time cluster time of the counts
      */
     public void update(StateStatistics stateStatistics, ClusterTime time) {
-        clusterTime.set(time.millis() / MILLIS_A_SECOND);
+        clusterTime.set(time.millis() / MILLIS_PER_SECOND);
         pool.update(
                 stateStatistics.firstPools(),
                 stateStatistics.firstPools().isEmpty()
@@ -99,8 +99,8 @@ public final class StateMetrics {
                     () -> leftOut);
         }
 
-        void update(List<PoolStatistics> figures, int others) {
-            shown = figures;
+        void update(List<PoolStatistics> statistics, int others) {
+            shown = statistics;
             leftOut = others;
         }
 

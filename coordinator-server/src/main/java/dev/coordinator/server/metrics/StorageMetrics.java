@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class StorageMetrics {
 
     private static final double[] UPPER_BOUNDS_SECONDS = {0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300};
-    private static final double MILLIS_A_SECOND = 1000;
+    private static final double MILLIS_PER_SECOND = 1000;
 
     private final DistributionDataPoint writes;
     private final DistributionDataPoint taking;
@@ -46,7 +46,7 @@ public final class StorageMetrics {
         metrics.optionalGauge(
                 "coordinator_snapshot_timestamp_seconds",
                 "Time at which the latest snapshot was written, by this machine's clock.",
-                () -> latest.map(each -> each.writtenAtMillis() / MILLIS_A_SECOND));
+                () -> latest.map(each -> each.writtenAtMillis() / MILLIS_PER_SECOND));
     }
 
     /** Records a write to the log. */

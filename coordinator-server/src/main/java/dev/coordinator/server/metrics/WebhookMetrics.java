@@ -2,8 +2,8 @@ package dev.coordinator.server.metrics;
 
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
+import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.DeadLetter;
-import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.Verdict;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public final class WebhookMetrics implements DeliveryMetrics {
 
     private static final String WEBHOOK = "webhook";
-    private static final double NANOS_A_SECOND = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
     private static final double[] UPPER_BOUNDS_SECONDS = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
 
     private final MetricFactory metrics;
@@ -62,7 +62,7 @@ public final class WebhookMetrics implements DeliveryMetrics {
                 WEBHOOK,
                 () -> queueStatus.get().stream()
                         .map(each ->
-                                MetricFactory.Point.of(each.webhook().value(), each.oldestNanos() / NANOS_A_SECOND)));
+                                MetricFactory.Point.of(each.webhook().value(), each.oldestNanos() / NANOS_PER_SECOND)));
         metrics.labeledGauge(
                 "coordinator_webhook_failing",
                 "1 if the latest delivery attempt failed, else 0.",
@@ -70,7 +70,7 @@ public final class WebhookMetrics implements DeliveryMetrics {
                 () -> queueStatus.get().stream()
                         .map(each -> MetricFactory.Point.of(each.webhook().value(), each.failing())));
         for (String webhook : webhooks) {
-            for (Verdict outcome : Verdict.values()) {
+            for (AttemptOutcome outcome : AttemptOutcome.values()) {
                 deliveries.labelValues(webhook, CheckInMetrics.label(outcome));
             }
             for (DeadLetter reason : DeadLetter.values()) {
@@ -81,9 +81,9 @@ public final class WebhookMetrics implements DeliveryMetrics {
     }
 
     @Override
-    public void tried(WebhookName webhook, Verdict outcome, long nanos) {
+    public void attemptEnded(WebhookName webhook, AttemptOutcome outcome, long nanos) {
         deliveries.labelValues(webhook.value(), CheckInMetrics.label(outcome)).inc();
-        duration.labelValues(webhook.value()).observe(nanos / NANOS_A_SECOND);
+        duration.labelValues(webhook.value()).observe(nanos / NANOS_PER_SECOND);
     }
 
     @Override

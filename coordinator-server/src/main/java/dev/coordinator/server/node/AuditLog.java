@@ -53,21 +53,21 @@ final class AuditLog implements Audit {
                 Files.newByteChannel(file.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                         .close();
             } catch (AccessDeniedException | NoSuchFileException e) {
-                throw unfit(file.get(), ServerExitStatus.USAGE, e.toString());
+                throw unusable(file.get(), ServerExitStatus.USAGE, e.toString());
             } catch (IOException e) {
-                throw unfit(file.get(), ServerExitStatus.CANNOT_START, e.toString());
+                throw unusable(file.get(), ServerExitStatus.CANNOT_START, e.toString());
             }
         }
         return new AuditLog(file, writer, lost);
     }
 
     /** @param status says whether a restart can help, as for a full disk, or the configuration is wrong */
-    static IOException unfit(Path file, int status, String why) {
+    static IOException unusable(Path file, int status, String why) {
         return new CommandException(status, "log.audit_file: " + file + " can't be written to: " + why);
     }
 
     @Override
-    public void record(Entry entry) {
+    public void record(AuditEntry entry) {
         try {
             writer.execute(() -> {
                 file.ifPresent(this::followRotation);
@@ -107,7 +107,7 @@ final class AuditLog implements Audit {
         }
     }
 
-    private static void write(Entry entry) {
+    private static void write(AuditEntry entry) {
         String line = line(entry);
         switch (entry.kind()) {
             case OPERATION -> LOG.info("event=operation{}", line);
@@ -117,7 +117,7 @@ final class AuditLog implements Audit {
     }
 
     /** The line after the event name. Text from callers is quoted and stays on its line. */
-    static String line(Entry entry) {
+    static String line(AuditEntry entry) {
         StringBuilder line = new StringBuilder();
         append(line, "principal", entry.principal());
         append(line, "credential", entry.credential());

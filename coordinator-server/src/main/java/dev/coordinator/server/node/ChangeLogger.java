@@ -105,10 +105,10 @@ final class ChangeLogger implements ChangeListener {
     }
 
     /** Appends text of callers in quotes and on one line. */
-    static void append(StringBuilder line, String key, String said) {
-        if (!said.isEmpty()) {
+    static void append(StringBuilder line, String key, String value) {
+        if (!value.isEmpty()) {
             line.append(' ').append(key).append("=\"");
-            said.codePoints().forEach(point -> {
+            value.codePoints().forEach(point -> {
                 if (point == '"' || point == '\\') {
                     line.append('\\').appendCodePoint(point);
                 } else {

@@ -58,11 +58,11 @@ final class ConfigurationMapper {
                         .toList());
     }
 
-    static ApiServerConfig edge(NodeConfiguration configuration, Optional<ListenerTls> tls) {
+    static ApiServerConfig apiServerConfig(NodeConfiguration configuration, Optional<ListenerTls> tls) {
         HostPort listen = configuration.api().listen();
         return new ApiServerConfig(
-                place(listen),
-                place(configuration.api().unix()),
+                listenAddress(listen),
+                listenAddress(configuration.api().unix()),
                 tls,
                 configuration.api().limits(),
                 http(configuration),
@@ -75,8 +75,8 @@ final class ConfigurationMapper {
 
     private static Optional<GatewaySettings> http(NodeConfiguration configuration) {
         GatewaySettings settings = new GatewaySettings(
-                configuration.http().listen().map(ConfigurationMapper::place),
-                place(configuration.http().unix()),
+                configuration.http().listen().map(ConfigurationMapper::listenAddress),
+                listenAddress(configuration.http().unix()),
                 configuration.http().maxConnections(),
                 configuration.api().limits().maxMessageBytes(),
                 console(configuration),
@@ -105,11 +105,11 @@ final class ConfigurationMapper {
         return hosts;
     }
 
-    private static TcpListenAddress place(HostPort address) {
+    private static TcpListenAddress listenAddress(HostPort address) {
         return new TcpListenAddress(address.host(), address.port());
     }
 
-    static Optional<UnixListenAddress> place(UnixSocket socket) {
+    static Optional<UnixListenAddress> listenAddress(UnixSocket socket) {
         return socket.path().map(path -> new UnixListenAddress(path, socket.mode()));
     }
 }

@@ -130,7 +130,7 @@ final class ConfigureCommand implements Callable<Integer> {
             throw usage(written + " exists. To replace it, use --overwrite.");
         }
         Path directory = (data == null ? Path.of("/var/lib/coordinator", node) : data).toAbsolutePath();
-        NodeUser user = NodeUser.aboveData(directory);
+        NodeUser user = NodeUser.ofDataDirectory(directory);
         Optional<Path> given = Optional.ofNullable(tls).map(Path::toAbsolutePath);
         if (given.isPresent()) {
             requireCertificates(given.get());

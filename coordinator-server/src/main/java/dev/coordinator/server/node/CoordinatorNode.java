@@ -105,7 +105,7 @@ final class CoordinatorNode implements AutoCloseable {
 
         CoordinatorNode start() throws IOException {
             NodeTlsContexts tls = NodeTlsContexts.open(configuration);
-            ApiServerConfig edge = ConfigurationMapper.edge(configuration, tls.api());
+            ApiServerConfig apiServerConfig = ConfigurationMapper.apiServerConfig(configuration, tls.api());
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
             ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry.access(), threads.logWriter());
             NodeMetrics nodeMetrics =
@@ -117,9 +117,9 @@ final class CoordinatorNode implements AutoCloseable {
                     threads.completions(),
                     nodeMetrics);
             Ticker ticker = new Ticker(commandPipeline, threads.timer());
-            ChangePublisher fan = ChangePublisher.open(edge);
+            ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig);
             RosterHolder rosterHolder = new RosterHolder(ConfigurationMapper.roster(configuration));
-            ChangeLogger changes = new ChangeLogger(fan, threads.logWriter());
+            ChangeLogger changes = new ChangeLogger(changePublisher, threads.logWriter());
             Outbox outbox = new Outbox(System::nanoTime);
             PublicKeyHolder keys = new PublicKeyHolder();
             Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
@@ -131,7 +131,7 @@ final class CoordinatorNode implements AutoCloseable {
                     replica,
                     nodeMetrics,
                     failStop);
-            LocalNodeStatus.warnIfMoved(rosterHolder, edge.self());
+            LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
                 commandPipeline.connect(
                         log,
@@ -145,12 +145,16 @@ final class CoordinatorNode implements AutoCloseable {
                         log::status,
                         threads.membership());
                 MembershipReconciler membershipReconciler =
-                        reconciliation(edge.self(), rosterHolder, commandPipeline, log);
+                        reconciliation(apiServerConfig.self(), rosterHolder, commandPipeline, log);
                 ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), System::nanoTime);
                 LocalNodeStatus self = thisNode(
-                        edge.self(), log, clusterMembershipService, taker -> nodeMetrics.text(reads, taker), tls);
+                        apiServerConfig.self(),
+                        log,
+                        clusterMembershipService,
+                        taker -> nodeMetrics.text(reads, taker),
+                        tls);
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
-                PeerStatusTracker peerStatusTracker = neighbours(edge.self(), rosterHolder, log);
+                PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
                 ClusterContext nodes = new ClusterContext(
                         rosterHolder,
                         clusterMembershipService,
@@ -159,15 +163,15 @@ final class CoordinatorNode implements AutoCloseable {
                         peerStatusTracker);
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry.dns());
                 ApiServer api = ApiServer.start(
-                        edge,
+                        apiServerConfig,
                         apiSecurity,
                         new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
                         nodes,
-                        fan,
+                        changePublisher,
                         List.of(nodeMetrics.page(reads)));
                 metricsRegistry.registerGauges(
                         () -> NodeMetrics.position(log.status()),
-                        new NodeStatusCollector(edge.self(), self, rosterHolder, api::load));
+                        new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
                 List.<Runnable>of(
                                 commandPipeline::tick,
                                 membershipReconciler::tick,
@@ -180,7 +184,7 @@ final class CoordinatorNode implements AutoCloseable {
                 return new CoordinatorNode(
                         threads, log, api, configuration.shutdown().grace());
             } catch (IOException | RuntimeException failed) {
-                fan.close();
+                changePublisher.close();
                 log.close();
                 throw failed;
             }
@@ -256,7 +260,7 @@ final class CoordinatorNode implements AutoCloseable {
                     signer, publicKeys, commandPipeline::estimatedTime, commandPipeline::proposeKeyUpdate);
         }
 
-        private static PeerStatusTracker neighbours(NodeId self, RosterHolder rosterHolder, RaftNode log) {
+        private static PeerStatusTracker peerStatusTracker(NodeId self, RosterHolder rosterHolder, RaftNode log) {
             return new PeerStatusTracker(
                     self,
                     rosterHolder,

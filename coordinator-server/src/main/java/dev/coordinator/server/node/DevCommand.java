@@ -77,10 +77,11 @@ final class DevCommand implements Callable<Integer> {
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
         return new NodeRunner(configuration)
-                .runUntilStopped(() -> bootstrapIfNew(folder, configuration), () -> greet(configuration), afterwards);
+                .runUntilStopped(
+                        () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }
 
-    private void greet(NodeConfiguration configuration) {
+    private void printUsageHints(NodeConfiguration configuration) {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "Development node listens on %s. Data: %s%n",

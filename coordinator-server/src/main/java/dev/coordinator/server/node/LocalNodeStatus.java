@@ -107,7 +107,7 @@ final class LocalNodeStatus implements LocalNode {
         try {
             FileStore store = Files.getFileStore(data);
             return new DiskSpace(store.getUsableSpace(), store.getTotalSpace());
-        } catch (IOException untold) {
+        } catch (IOException failure) {
             return new DiskSpace(0, 0);
         }
     }
@@ -151,7 +151,7 @@ final class LocalNodeStatus implements LocalNode {
     record NodeStatusCollector(NodeId self, LocalNode node, RosterHolder rosterHolder, Supplier<ApiServerLoad> load)
             implements Supplier<NodeStatus> {
 
-        private static final double NANOS_A_SECOND = 1e9;
+        private static final double NANOS_PER_SECOND = 1e9;
 
         @Override
         public NodeStatus get() {
@@ -160,7 +160,7 @@ final class LocalNodeStatus implements LocalNode {
             return new NodeStatus(
                     node.disk().freeBytes(),
                     node.disk().totalBytes(),
-                    node.logWrites().max().toNanos() / NANOS_A_SECOND,
+                    node.logWrites().max().toNanos() / NANOS_PER_SECOND,
                     reachableVoters(),
                     certificates.stream()
                             .collect(Collectors.toMap(CertificateStatus::listener, NodeStatusCollector::ends)),
@@ -176,12 +176,12 @@ final class LocalNodeStatus implements LocalNode {
         }
 
         private Map<String, Boolean> reachableVoters() {
-            Optional<Set<NodeId>> heard = node.reachableVoters();
+            Optional<Set<NodeId>> reachable = node.reachableVoters();
             Map<String, Boolean> voters = new HashMap<>();
-            if (heard.isPresent()) {
+            if (reachable.isPresent()) {
                 for (NodeId voter : rosterHolder.current().members().keySet()) {
                     if (!voter.equals(self)) {
-                        voters.put(voter.value(), heard.get().contains(voter));
+                        voters.put(voter.value(), reachable.get().contains(voter));
                     }
                 }
             }

@@ -42,9 +42,8 @@ final class NewClusterCheck {
         if (DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
             return;
         }
-        RaftNodeConfig speaking = settings.withTls(NodeTlsContexts.openRaft(configuration));
-        Optional<String> objection =
-                new ClusterProbe(speaking, firstIndex).findReasonNotToBootstrap(evenIfOthersAnswer);
+        RaftNodeConfig withTls = settings.withTls(NodeTlsContexts.openRaft(configuration));
+        Optional<String> objection = new ClusterProbe(withTls, firstIndex).findReasonNotToBootstrap(evenIfOthersAnswer);
         if (objection.isPresent()) {
             throw new CommandException(ServerExitStatus.DATA_REFUSED, objection.get());
         }

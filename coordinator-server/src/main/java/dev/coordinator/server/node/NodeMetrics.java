@@ -28,7 +28,7 @@ final class NodeMetrics implements LogMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMetrics.class);
 
     /** Pools that are counted while the state is locked. */
-    private static final int POOLS_A_PAGE = 1_000;
+    private static final int POOLS_PER_PAGE = 1_000;
 
     private static final int OK = 200;
     private static final int INTERNAL_ERROR = 500;
@@ -139,7 +139,7 @@ final class NodeMetrics implements LogMetrics {
 
     static LogPosition position(LogStatus status) {
         return new LogPosition(
-                status.role() == LogStatus.Role.LEADER,
+                status.role() == LogStatus.RaftRole.LEADER,
                 status.leader().isPresent(),
                 status.term(),
                 status.lastLogIndex(),
@@ -167,7 +167,7 @@ final class NodeMetrics implements LogMetrics {
     /** Always returns a page: any failure becomes status 500. */
     private LocalRoute.Page page(String accept) {
         try {
-            MetricsRegistry.Page page = metricsRegistry.render(accept);
+            MetricsRegistry.MetricsPage page = metricsRegistry.render(accept);
             return new LocalRoute.Page(OK, page.type(), page.text());
         } catch (RuntimeException | LinkageError | StackOverflowError broken) {
             LOG.error("event=request-not-served path=/metrics", broken);
@@ -193,7 +193,7 @@ final class NodeMetrics implements LogMetrics {
         void from(Optional<PoolName> last) {
             stateReader.readStale(
                     machine -> new CountProgress(
-                            machine.addStatistics(last, POOLS_A_PAGE, stateStatistics), machine.time()),
+                            machine.addStatistics(last, POOLS_PER_PAGE, stateStatistics), machine.time()),
                     this);
         }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 record NodeUser(UserPrincipal user, GroupPrincipal group) {
 
     /** Owner of the nearest existing folder above the data directory. */
-    static NodeUser aboveData(Path directory) throws IOException {
+    static NodeUser ofDataDirectory(Path directory) throws IOException {
         Path above = directory.toAbsolutePath();
         while (!Files.exists(above) && above.getParent() != null) {
             above = above.getParent();

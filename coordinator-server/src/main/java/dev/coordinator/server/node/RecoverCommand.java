@@ -176,7 +176,7 @@ final class RecoverCommand implements Callable<Integer> {
         BackupMetadata backupMetadata = new BackupMetadata(
                 loaded.cluster().id(),
                 new NodeId(loaded.node().id()),
-                BackupMetadata.Source.SURVIVOR,
+                BackupMetadata.BackupOrigin.SURVIVOR,
                 logEnd.index(),
                 logEnd.term(),
                 System.currentTimeMillis(),
@@ -192,7 +192,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private static void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {
         Backup backup = survivor.backup();
-        long newest = backup.image().newestWallMillis();
+        long newest = backup.snapshot().newestWallMillis();
         out.printf(
                 "Node %s of cluster %s:%n", loaded.node().id(), loaded.cluster().id());
         out.printf(
@@ -247,11 +247,11 @@ final class RecoverCommand implements Callable<Integer> {
                 names = "--confirm",
                 paramLabel = "CLUSTER_ID",
                 description = "The cluster id, instead of typing it. For scripts.")
-        private @Nullable String said;
+        private @Nullable String confirmedId;
 
         /** @throws CommandException unless {@code clusterId} was given or is typed */
         void require(String clusterId, PrintWriter out) throws IOException {
-            String given = said;
+            String given = confirmedId;
             if (given == null) {
                 out.print("Type " + clusterId + " to continue: ");
                 out.flush();

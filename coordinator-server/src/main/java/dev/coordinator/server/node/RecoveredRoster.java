@@ -47,7 +47,7 @@ record RecoveredRoster(
         }
         logged.history().stream()
                 .reduce((earlier, later) -> later)
-                .ifPresent(last -> lines.add("  the last change: " + words(last)));
+                .ifPresent(last -> lines.add("  the last change: " + changeText(last)));
         return lines;
     }
 
@@ -64,19 +64,19 @@ record RecoveredRoster(
 
     private String line(ClusterMember clusterMember) {
         return "    " + clusterMember.id() + "  api " + clusterMember.api() + "  raft " + clusterMember.raft() + "  "
-                + standing(clusterMember) + (clusterMember.id().equals(self) ? ", THIS NODE" : "");
+                + voterStatus(clusterMember) + (clusterMember.id().equals(self) ? ", THIS NODE" : "");
     }
 
-    private String standing(ClusterMember clusterMember) {
+    private String voterStatus(ClusterMember clusterMember) {
         boolean votes = voters.isEmpty() || clusterMember.storageId().equals(voters.get(clusterMember.id()));
-        return switch (clusterMember.withState()) {
+        return switch (clusterMember.state()) {
             case MEMBER -> votes ? "voter" : "not yet a voter";
             case JOINING -> votes ? "voter, just joined" : "joining, not a voter";
             case LEAVING -> votes ? "leaving, still a voter" : "leaving, no longer a voter";
         };
     }
 
-    private static String words(RecordedChange last) {
+    private static String changeText(RecordedChange last) {
         String by = last.change().requester().name();
         return last.change().member().id() + " " + last.change().kind().name().toLowerCase(Locale.ROOT)
                 + (by.isEmpty() ? "" : " by " + by) + ", " + BackupSummaryText.time(last.wallMillis());
@@ -89,7 +89,7 @@ record RecoveredRoster(
     Optional<String> withoutVote() {
         Optional<ClusterMember> clusterMember = roster().member(self);
         Optional<StorageId> votesOn = Optional.ofNullable(voters.get(self));
-        if (clusterMember.isPresent() && clusterMember.get().withState() == MemberState.LEAVING) {
+        if (clusterMember.isPresent() && clusterMember.get().state() == MemberState.LEAVING) {
             return Optional.of("node " + self + " was removed from the cluster");
         }
         if (votesOn.isPresent() && !votesOn.get().equals(folder)) {
@@ -98,7 +98,7 @@ record RecoveredRoster(
         if (votesOn.isEmpty() && (!voters.isEmpty() || clusterMember.isEmpty())) {
             return Optional.of(
                     clusterMember
-                                    .filter(each -> each.withState() == MemberState.JOINING)
+                                    .filter(each -> each.state() == MemberState.JOINING)
                                     .isPresent()
                             ? "node " + self + " was joining and had no vote yet"
                             : "node " + self + " is not a voter: it was removed, or never joined");
@@ -112,8 +112,8 @@ record RecoveredRoster(
         private BackupSummaryText() {}
 
         static String contents(Backup backup) {
-            return counted(backup.image().pools().size(), "pool") + ", " + counted(backup.instances(), "instance")
-                    + ", highest epoch " + backup.image().lastEpoch();
+            return counted(backup.snapshot().pools().size(), "pool") + ", " + counted(backup.instances(), "instance")
+                    + ", highest epoch " + backup.snapshot().lastEpoch();
         }
 
         private static String counted(long count, String noun) {

@@ -76,11 +76,11 @@ record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id
     StateSnapshot state() throws IOException {
         Recovery recovery =
                 new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
-        Recovery.Outcome outcome = recovery.recover(stored.backup().image());
-        if (outcome instanceof Recovery.Outcome.Refused refused) {
+        Recovery.RecoveryResult outcome = recovery.recover(stored.backup().snapshot());
+        if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
             throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
         }
-        return ((Recovery.Outcome.Recovered) outcome).snapshot();
+        return ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
     }
 
     private static String sentence(Violation violation) {

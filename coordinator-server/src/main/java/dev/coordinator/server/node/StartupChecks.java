@@ -54,7 +54,7 @@ final class StartupChecks {
             }
             boolean isFile = place.equals(audit.get().toAbsolutePath());
             if (!Files.isWritable(place) || Files.isDirectory(place) == isFile) {
-                throw AuditLog.unfit(
+                throw AuditLog.unusable(
                         audit.get(),
                         Files.getFileStore(place).isReadOnly() ? ServerExitStatus.CANNOT_START : ServerExitStatus.USAGE,
                         isFile && Files.isDirectory(place) ? "it is a folder" : "no permission to write " + place);
@@ -90,7 +90,7 @@ final class StartupChecks {
         }
         for (UnixSocket socket :
                 List.of(configuration.api().unix(), configuration.http().unix())) {
-            Optional<UnixListenAddress> place = ConfigurationMapper.place(socket);
+            Optional<UnixListenAddress> place = ConfigurationMapper.listenAddress(socket);
             if (place.isPresent()) {
                 requireFree(place.get());
             }
@@ -100,8 +100,8 @@ final class StartupChecks {
     private static void requireFree(UnixListenAddress place) throws IOException {
         try {
             UnixSocketFile.prepare(place).remove();
-        } catch (IOException unfit) {
-            throw new IOException("can't listen on " + place.path() + ": " + unfit.getMessage(), unfit);
+        } catch (IOException unusable) {
+            throw new IOException("can't listen on " + place.path() + ": " + unusable.getMessage(), unusable);
         }
     }
 

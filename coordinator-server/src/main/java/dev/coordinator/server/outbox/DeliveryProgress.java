@@ -34,7 +34,7 @@ public record DeliveryProgress(EventId next, EventId missedUpTo, EventId missedN
     }
 
     /** Whether the receiver must still be notified about missed events. */
-    public boolean owesMissedNotice() {
+    public boolean isMissedNoticePending() {
         return missedUpTo.compareTo(missedNoticeSentUpTo) > 0;
     }
 

@@ -57,12 +57,12 @@ public final class Outbox {
     }
 
     /** Replaces the state by that of a snapshot. */
-    public synchronized void restore(OutboxSnapshot image) {
+    public synchronized void restore(OutboxSnapshot snapshot) {
         long now = monotonicNanos.getAsLong();
         events.clear();
         webhooks.clear();
-        webhooks.putAll(image.webhooks());
-        image.events().forEach(event -> events.put(event.id(), new QueuedEvent(event, now)));
+        webhooks.putAll(snapshot.webhooks());
+        snapshot.events().forEach(event -> events.put(event.id(), new QueuedEvent(event, now)));
     }
 
     public synchronized OutboxSnapshot snapshot() {
@@ -84,8 +84,8 @@ public final class Outbox {
     }
 
     /** First events from {@code from} on, in order. */
-    public synchronized List<QueuedEvent> events(EventId from, int most) {
-        return events.tailMap(from, true).values().stream().limit(most).toList();
+    public synchronized List<QueuedEvent> events(EventId from, int max) {
+        return events.tailMap(from, true).values().stream().limit(max).toList();
     }
 
     private boolean add(long logIndex, List<Change> changes) {

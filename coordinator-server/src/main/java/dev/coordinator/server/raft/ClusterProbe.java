@@ -281,7 +281,7 @@ public final class ClusterProbe {
         long end = System.nanoTime() + maxWait.toNanos();
         while (System.nanoTime() - end < 0) {
             Optional<PeerRpcResponse> answer = sendOnce(client, PeerAddressResolver.endpoint(address), request);
-            if (answer.isPresent() && answer.get().kind() == PeerRpcResponse.Kind.HANDLED) {
+            if (answer.isPresent() && answer.get().kind() == PeerRpcResponse.ResponseKind.HANDLED) {
                 return Optional.of(answer.get().body());
             }
             if (!acceptsConnections(address) || isRejectedNodeInfoRequest(request, answer)) {
@@ -295,7 +295,7 @@ public final class ClusterProbe {
     /** Every node identifies itself to nodes of its own cluster. */
     private boolean isRejectedNodeInfoRequest(PeerRpcRequest request, Optional<PeerRpcResponse> answer) {
         return NodeInfoProtocol.isRequest(request, settings.clusterId())
-                && answer.filter(given -> given.kind() == PeerRpcResponse.Kind.REJECTED)
+                && answer.filter(given -> given.kind() == PeerRpcResponse.ResponseKind.REJECTED)
                         .isPresent();
     }
 

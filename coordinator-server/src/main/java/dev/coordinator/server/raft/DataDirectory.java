@@ -2,7 +2,7 @@ package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Reason;
+import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -70,7 +70,7 @@ public final class DataDirectory implements Closeable {
      * Like {@link #bootstrap(Path, String, NodeId)}, with an initial snapshot, which {@code first} writes into the
      * directory it receives.
      */
-    static void bootstrap(Path root, String clusterId, NodeId node, Content<Path> first) throws IOException {
+    static void bootstrap(Path root, String clusterId, NodeId node, ContentWriter<Path> first) throws IOException {
         create(
                 root,
                 new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST),
@@ -79,12 +79,12 @@ public final class DataDirectory implements Closeable {
 
     /** Writes content to a destination. */
     @FunctionalInterface
-    interface Content<T> {
+    interface ContentWriter<T> {
         void writeInto(T place) throws IOException;
     }
 
     /** Writes the identity last: without it the directory belongs to no node. */
-    private static void create(Path root, DirectoryIdentity directoryIdentity, Content<DataDirectory> content)
+    private static void create(Path root, DirectoryIdentity directoryIdentity, ContentWriter<DataDirectory> content)
             throws IOException {
         RaftNodeConfig.requireClusterId(directoryIdentity.clusterId());
         Files.createDirectories(root);
@@ -96,7 +96,7 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    private void writeFirstSnapshot(Content<Path> first) throws IOException {
+    private void writeFirstSnapshot(ContentWriter<Path> first) throws IOException {
         Path unfinished = root.resolve("snapshot.tmp");
         DurableFiles.deleteRecursively(unfinished);
         Files.createDirectory(unfinished);
@@ -204,14 +204,14 @@ public final class DataDirectory implements Closeable {
             channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException refused) {
             throw new DataDirectoryException(
-                    Reason.UNWRITABLE,
+                    DirectoryProblem.UNWRITABLE,
                     "can't write to the data directory " + root + ": " + refused
                             + ". Check the mount, free space and permissions, then try again. Keep the directory");
         }
         if (!tryLock(channel)) {
             channel.close();
             throw new DataDirectoryException(
-                    Reason.IN_USE,
+                    DirectoryProblem.IN_USE,
                     "another process uses the data directory " + root
                             + "; stop it first, or configure another directory for this node");
         }
@@ -231,7 +231,7 @@ public final class DataDirectory implements Closeable {
         Optional<String> something = firstData(root);
         if (something.isPresent()) {
             throw new DataDirectoryException(
-                    Reason.NOT_EMPTY,
+                    DirectoryProblem.NOT_EMPTY,
                     "a new node needs an empty data directory, but " + root + " contains \"" + something.get()
                             + "\"; start without bootstrap to continue with this data, or choose another directory");
         }
@@ -254,19 +254,19 @@ public final class DataDirectory implements Closeable {
     private void requireIdentity(String clusterId, NodeId node) throws IOException {
         DirectoryIdentity found = DirectoryIdentity.parse(Files.readAllBytes(identityFile()))
                 .orElseThrow(() -> new DataDirectoryException(
-                        Reason.DAMAGED,
+                        DirectoryProblem.DAMAGED,
                         "the identity file " + identityFile()
                                 + " is damaged, so the rest of the directory can't be trusted; "
                                 + replacementAdvice()));
         if (found.format() > DirectoryIdentity.FORMAT) {
             throw new DataDirectoryException(
-                    Reason.NEWER_FORMAT,
+                    DirectoryProblem.NEWER_FORMAT,
                     root + " has format " + found.format() + ", but this release reads formats up to "
                             + DirectoryIdentity.FORMAT + "; run the release that wrote it, or a newer one");
         }
         if (!found.belongsTo(clusterId, node)) {
             throw new DataDirectoryException(
-                    Reason.FOREIGN,
+                    DirectoryProblem.FOREIGN,
                     root + " belongs to node " + found.node() + " of cluster " + found.clusterId() + ", not to node "
                             + node + " of cluster " + clusterId
                             + "; correct the configuration or the mount, and never edit the identity file");
@@ -277,7 +277,7 @@ public final class DataDirectory implements Closeable {
     private void requireNotRetired() throws IOException {
         if (Files.exists(retiredMarker())) {
             throw new DataDirectoryException(
-                    Reason.RETIRED,
+                    DirectoryProblem.RETIRED,
                     root + " is retired: " + Files.readString(retiredMarker()).strip());
         }
     }
@@ -286,7 +286,7 @@ public final class DataDirectory implements Closeable {
         boolean ran = Files.exists(startedMarker()) || Files.exists(meta().resolve(VoteFile.NAME));
         if (ran && !Files.exists(log().resolve("CURRENT"))) {
             throw new DataDirectoryException(
-                    Reason.DAMAGED,
+                    DirectoryProblem.DAMAGED,
                     "this node has run on " + root + ", but its log is missing; " + replacementAdvice());
         }
     }
@@ -295,11 +295,11 @@ public final class DataDirectory implements Closeable {
         String expected = "the data of node " + node + " of cluster " + clusterId + " was expected";
         if (Files.exists(root.resolve("log")) || Files.exists(root.resolve("meta"))) {
             return new DataDirectoryException(
-                    Reason.DAMAGED,
+                    DirectoryProblem.DAMAGED,
                     root + " contains a log but no identity file; " + expected + "; " + replacementAdvice());
         }
         return new DataDirectoryException(
-                Reason.EMPTY,
+                DirectoryProblem.EMPTY,
                 "there is no data in " + root + "; " + expected
                         + "; run bootstrap if the whole cluster is new, or join if only this node is new; otherwise "
                         + replacementAdvice());
@@ -371,19 +371,19 @@ public final class DataDirectory implements Closeable {
      */
     public static final class DataDirectoryException extends IOException {
 
-        private final Reason reason;
+        private final DirectoryProblem reason;
 
-        DataDirectoryException(Reason reason, String message) {
+        DataDirectoryException(DirectoryProblem reason, String message) {
             super(message);
             this.reason = reason;
         }
 
-        public Reason reason() {
+        public DirectoryProblem reason() {
             return reason;
         }
 
         /** Why a data directory was rejected. */
-        public enum Reason {
+        public enum DirectoryProblem {
             /** It is empty: never bootstrapped, or wiped. */
             EMPTY,
             /** It is not empty, but a new node was to be created in it. */

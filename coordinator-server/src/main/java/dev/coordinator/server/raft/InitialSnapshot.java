@@ -17,7 +17,7 @@ import java.nio.file.Path;
  *
  * @param index the last entry that the snapshot covers, above 0; the log continues after it
  */
-public record InitialSnapshot(long index, SnapshotSource image) {
+public record InitialSnapshot(long index, SnapshotSource source) {
 
     /** A new group has had no election; the first leader has a higher term. */
     private static final long TERM = 1;
@@ -45,7 +45,7 @@ public record InitialSnapshot(long index, SnapshotSource image) {
             throw new IOException("can't create the initial snapshot in " + folder);
         }
         try (SnapshotWriter writer = storage.create()) {
-            SnapshotFiles.write(Path.of(writer.getPath()), image);
+            SnapshotFiles.write(Path.of(writer.getPath()), source);
             SnapshotMeta.Builder meta =
                     SnapshotMeta.newBuilder().setLastIncludedIndex(index).setLastIncludedTerm(TERM);
             PeerAddressResolver.initialConfiguration(settings.members().keySet())

@@ -37,7 +37,7 @@ final class JRaftConfig {
 
     private static final int CALLBACK_THREADS = 6;
     private static final int TIMER_THREADS = 3;
-    private static final int MILLIS_A_SECOND = 1000;
+    private static final int MILLIS_PER_SECOND = 1000;
 
     private static final long MIN_ELECTION_JITTER_MILLIS = 50;
 
@@ -51,7 +51,7 @@ final class JRaftConfig {
         options.setSnapshotUri(directory.snapshots().toString());
         options.setElectionTimeoutMs(Math.toIntExact(settings.electionTimeout().toMillis()));
         options.setSnapshotIntervalSecs(
-                Math.toIntExact(settings.snapshotInterval().toMillis() / MILLIS_A_SECOND));
+                Math.toIntExact(settings.snapshotInterval().toMillis() / MILLIS_PER_SECOND));
         options.setCatchupMargin(MAX_NEW_VOTER_LAG);
         options.setApplyTaskMode(ApplyTaskMode.NonBlocking);
         // Membership changes use this server's own authenticated API.

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Adapter from JRaft's state machine to a {@link ReplicatedStateMachine}.
  *
- * <p>After a fatal error the consumer is not called again. Only the apply thread accesses {@code leading} and the
- * consumer.
+ * <p>After a fatal error the state machine is not called again. Only the apply thread accesses {@code leading} and the
+ * state machine.
  */
 final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
@@ -45,11 +45,11 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private static final int SPARE_BYTES = 1 << 16;
 
     private final PeerId self;
-    private final ReplicatedStateMachine consumer;
+    private final ReplicatedStateMachine stateMachine;
     private final FatalErrorLatch fatalErrorLatch;
     private final CurrentLeader currentLeader;
     private final Executor snapshotWriter;
-    private final SnapshotTrigger pace;
+    private final SnapshotTrigger snapshotTrigger;
     private final LogMetrics meter;
     private final LogChecksumHistory checksum = new LogChecksumHistory();
     private volatile long appliedIndex;
@@ -57,18 +57,18 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     JRaftStateMachineAdapter(
             PeerId self,
-            ReplicatedStateMachine consumer,
+            ReplicatedStateMachine stateMachine,
             FatalErrorLatch fatalErrorLatch,
             CurrentLeader currentLeader,
             Executor snapshotWriter,
-            SnapshotTrigger pace,
+            SnapshotTrigger snapshotTrigger,
             LogMetrics meter) {
         this.self = self;
-        this.consumer = consumer;
+        this.stateMachine = stateMachine;
         this.fatalErrorLatch = fatalErrorLatch;
         this.currentLeader = currentLeader;
         this.snapshotWriter = snapshotWriter;
-        this.pace = pace;
+        this.snapshotTrigger = snapshotTrigger;
         this.meter = meter;
     }
 
@@ -76,7 +76,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         return appliedIndex;
     }
 
-    /** Checksum of the entries that the consumer has applied. */
+    /** Checksum of the entries that the state machine has applied. */
     LogChecksumHistory checksum() {
         return checksum;
     }
@@ -87,7 +87,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
      */
     @Override
     public void onApply(Iterator entries) {
-        pace.entryApplied(appliedIndex);
+        snapshotTrigger.entryApplied(appliedIndex);
         while (entries.hasNext()) {
             if (!applyNext(entries)) {
                 entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "this node stops"));
@@ -101,7 +101,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         long index = entries.getIndex();
         boolean done = runUnlessFailed("entry " + index + " could not be applied", () -> {
             byte[] entry = copyOf(entries.getData());
-            consumer.apply(index, entry, proposalOf(entries.done()));
+            stateMachine.apply(index, entry, proposalOf(entries.done()));
             checksum.addEntry(index, entry);
         });
         if (done) {
@@ -128,13 +128,13 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         currentLeader.set(Optional.of(self));
         boolean succeeded = runUnlessFailed("this node could not take over leadership in term " + term, () -> {
             leading = true;
-            consumer.leadershipGained(new Term(term));
+            stateMachine.leadershipGained(new Term(term));
         });
         LOG.info("event=leadership-gained term={} fit={}", term, succeeded);
     }
 
     /**
-     * Also called for a leadership that ended before its first entry was committed; the consumer was not notified of
+     * Also called for a leadership that ended before its first entry was committed; the state machine was not notified of
      * that one.
      */
     @Override
@@ -142,7 +142,8 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         currentLeader.set(Optional.empty());
         if (leading) {
             leading = false;
-            boolean succeeded = runUnlessFailed("this node could not step down as leader", consumer::leadershipLost);
+            boolean succeeded =
+                    runUnlessFailed("this node could not step down as leader", stateMachine::leadershipLost);
             LOG.info("event=leadership-lost why=\"{}\" fit={}", status, succeeded);
         }
     }
@@ -160,11 +161,12 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        SnapshotSource[] image = new SnapshotSource[1];
+        SnapshotSource[] source = new SnapshotSource[1];
         long index = appliedIndex;
         LogChecksum applied = checksum.latest();
-        if (runUnlessFailed("the state could not be copied for a snapshot", () -> image[0] = consumer.snapshot())) {
-            snapshotWriter.execute(() -> done.run(save(index, applied, image[0], writer)));
+        if (runUnlessFailed(
+                "the state could not be copied for a snapshot", () -> source[0] = stateMachine.snapshot())) {
+            snapshotWriter.execute(() -> done.run(save(index, applied, source[0], writer)));
         } else {
             done.run(new Status(RaftError.ESTATEMACHINE, "this node stops"));
         }
@@ -177,13 +179,13 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
      *
      * <p>JRaft does report EIO if it can't write its own small files afterwards, so space is reserved for them.
      */
-    private Status save(long index, LogChecksum applied, SnapshotSource image, SnapshotWriter writer) {
+    private Status save(long index, LogChecksum applied, SnapshotSource source, SnapshotWriter writer) {
         Path folder = Path.of(writer.getPath());
         long began = System.nanoTime();
-        try (image) {
+        try (source) {
             Path spare = folder.resolve("spare");
             DurableFiles.writeAtomically(spare, new byte[SPARE_BYTES]);
-            SnapshotFiles.write(folder, image);
+            SnapshotFiles.write(folder, source);
             SnapshotMetadata.write(folder, writer.getCurrentMeta());
             SnapshotChecksum.write(folder, writer.getCurrentMeta().getLastIncludedIndex(), applied);
             Files.delete(spare);
@@ -212,14 +214,14 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
             SnapshotMetadata.verify(Path.of(reader.getPath()), meta);
             LogChecksum applied = SnapshotChecksum.read(Path.of(reader.getPath()), index);
             try (InputStream snapshot = SnapshotFiles.open(Path.of(reader.getPath()))) {
-                consumer.installSnapshot(index, snapshot);
+                stateMachine.installSnapshot(index, snapshot);
             }
             checksum.reset(applied);
             SnapshotFiles.reportSize(Path.of(reader.getPath()), index, meter);
         });
         if (installed) {
             appliedIndex = index;
-            pace.snapshotInstalled(index);
+            snapshotTrigger.snapshotInstalled(index);
         }
         return installed;
     }

@@ -52,10 +52,10 @@ final class JRaftVoterConfiguration implements VoterConfiguration {
             node.listPeers()
                     .forEach(peer -> PeerAddressResolver.nodeIdOf(peer)
                             .ifPresent(name -> folders.put(name, PeerAddressResolver.folderOf(peer))));
-            Set<NodeId> heard = new HashSet<>();
+            Set<NodeId> reachable = new HashSet<>();
             node.listAlivePeers()
-                    .forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(heard::add));
-            return Optional.of(new VoterView(folders, heard));
+                    .forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(reachable::add));
+            return Optional.of(new VoterView(folders, reachable));
         } catch (IllegalStateException notLeader) {
             return Optional.empty();
         }

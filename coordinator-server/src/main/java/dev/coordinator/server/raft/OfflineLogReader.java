@@ -14,7 +14,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
-import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Reason;
+import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogReplayer;
 import java.io.Closeable;
@@ -76,7 +76,7 @@ public final class OfflineLogReader implements Closeable {
     }
 
     /**
-     * Passes the snapshot and every entry up to {@code most} to {@code replay}.
+     * Passes the snapshot and every entry up to {@code max} to {@code replay}.
      *
      * @param maxIndex not before the snapshot
      * @throws DataDirectoryException if an entry or the snapshot is damaged or missing
@@ -206,7 +206,8 @@ public final class OfflineLogReader implements Closeable {
 
     private static DataDirectoryException damaged(String what) {
         return new DataDirectoryException(
-                Reason.DAMAGED, what + "; use the data of another surviving node, or restore the last backup");
+                DirectoryProblem.DAMAGED,
+                what + "; use the data of another surviving node, or restore the last backup");
     }
 
     /** Prevents any node from running on this directory again; {@code why} is shown when one tries. */

@@ -56,10 +56,10 @@ enum PeerRpc {
 
     private final byte number;
     private final Class<?> request;
-    private final Parser requestParser;
-    private final Parser responseParser;
+    private final MessageParser requestParser;
+    private final MessageParser responseParser;
 
-    PeerRpc(int number, Class<?> request, Parser requests, Parser answers) {
+    PeerRpc(int number, Class<?> request, MessageParser requests, MessageParser answers) {
         this.number = (byte) number;
         this.request = request;
         this.requestParser = requests;
@@ -92,7 +92,7 @@ enum PeerRpc {
     }
 
     @FunctionalInterface
-    private interface Parser {
+    private interface MessageParser {
         Object parse(ByteBuffer in) throws InvalidProtocolBufferException;
     }
 }

@@ -22,12 +22,12 @@ interface PeerRpcMessage {
      * @param body at most {@value PeerRpcMessage#MAX_BYTES} bytes
      */
     @SuppressWarnings("ArrayRecordComponent") // It is written once and read once.
-    record PeerRpcResponse(Kind kind, byte[] body) implements PeerRpcMessage {
+    record PeerRpcResponse(ResponseKind kind, byte[] body) implements PeerRpcMessage {
 
         private static final byte[] NOTHING = {};
 
         /** What the other node did with the request. */
-        enum Kind {
+        enum ResponseKind {
             /** It was processed, and the body is the response. */
             HANDLED(0),
             /** It was not processed: it was for another cluster, or nothing is ready to process it yet. */
@@ -37,13 +37,13 @@ interface PeerRpcMessage {
 
             private final byte code;
 
-            Kind(int onWire) {
+            ResponseKind(int onWire) {
                 this.code = (byte) onWire;
             }
 
-            private static Kind read(ByteBuffer in) throws InvalidProtocolBufferException {
+            private static ResponseKind read(ByteBuffer in) throws InvalidProtocolBufferException {
                 byte read = in.hasRemaining() ? in.get() : -1;
-                for (Kind kind : values()) {
+                for (ResponseKind kind : values()) {
                     if (kind.code == read) {
                         return kind;
                     }
@@ -53,15 +53,15 @@ interface PeerRpcMessage {
         }
 
         static PeerRpcResponse handled(byte[] body) {
-            return new PeerRpcResponse(Kind.HANDLED, body);
+            return new PeerRpcResponse(ResponseKind.HANDLED, body);
         }
 
         static PeerRpcResponse rejected() {
-            return new PeerRpcResponse(Kind.REJECTED, NOTHING);
+            return new PeerRpcResponse(ResponseKind.REJECTED, NOTHING);
         }
 
         static PeerRpcResponse failed() {
-            return new PeerRpcResponse(Kind.FAILED, NOTHING);
+            return new PeerRpcResponse(ResponseKind.FAILED, NOTHING);
         }
 
         @Override
@@ -75,7 +75,7 @@ interface PeerRpcMessage {
         }
 
         static PeerRpcResponse read(ByteBuffer in) throws InvalidProtocolBufferException {
-            Kind kind = Kind.read(in);
+            ResponseKind kind = ResponseKind.read(in);
             if (in.remaining() > MAX_BYTES) {
                 throw new InvalidProtocolBufferException("the response from a node is too long");
             }

@@ -24,7 +24,7 @@ import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.LogMetrics.WriteLatency;
 import dev.coordinator.server.replication.LogStatus;
-import dev.coordinator.server.replication.LogStatus.Role;
+import dev.coordinator.server.replication.LogStatus.RaftRole;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.ReplicatedLog;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
@@ -301,15 +301,15 @@ public final class RaftNode implements ReplicatedLog {
         return new LogStatus(role(leader), sample.term(), leader, applied, committed, last);
     }
 
-    private Role role(Optional<NodeId> leader) {
+    private RaftRole role(Optional<NodeId> leader) {
         if (fatalErrorLatch.isRaised()) {
-            return Role.FAILED;
+            return RaftRole.FAILED;
         }
         return switch (node.getNodeState()) {
-            case STATE_LEADER -> Role.LEADER;
-            case STATE_FOLLOWER -> leader.isPresent() ? Role.FOLLOWER : Role.CANDIDATE;
-            case STATE_CANDIDATE, STATE_TRANSFERRING -> Role.CANDIDATE;
-            default -> Role.FAILED;
+            case STATE_LEADER -> RaftRole.LEADER;
+            case STATE_FOLLOWER -> leader.isPresent() ? RaftRole.FOLLOWER : RaftRole.CANDIDATE;
+            case STATE_CANDIDATE, STATE_TRANSFERRING -> RaftRole.CANDIDATE;
+            default -> RaftRole.FAILED;
         };
     }
 

@@ -92,7 +92,7 @@ final class RosterFile {
                                 " ",
                                 clusterMember.id().value(),
                                 clusterMember.storageId().toString(),
-                                clusterMember.withState().name(),
+                                clusterMember.state().name(),
                                 clusterMember.api().toString(),
                                 clusterMember.raft().toString()))
                         .append('\n'));

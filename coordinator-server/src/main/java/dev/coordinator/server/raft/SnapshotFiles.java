@@ -33,14 +33,14 @@ final class SnapshotFiles {
 
     private SnapshotFiles() {}
 
-    static void write(Path snapshot, SnapshotSource image) throws IOException {
+    static void write(Path snapshot, SnapshotSource source) throws IOException {
         try (FileChannel file = FileChannel.open(
                         snapshot.resolve(NAME),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE);
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES)) {
-            image.writeTo(out);
+            source.writeTo(out);
             out.flush();
             file.force(true);
         }

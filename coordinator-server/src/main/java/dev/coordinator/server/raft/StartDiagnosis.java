@@ -79,11 +79,11 @@ final class StartDiagnosis implements FailStop, AutoCloseable {
         List<Throwable> chain = causes.stream().flatMap(StartDiagnosis::chain).toList();
         Optional<Throwable> damage =
                 chain.stream().filter(StartDiagnosis::isDamage).findFirst();
-        Optional<Throwable> trouble =
+        Optional<Throwable> failure =
                 chain.stream().filter(StartDiagnosis::isEnvironmentProblem).findFirst();
-        if (damage.isEmpty() && trouble.isPresent()) {
+        if (damage.isEmpty() && failure.isPresent()) {
             return RaftStartException.ofMachine("the data in " + log + " can't be read or written: "
-                    + message(trouble.get())
+                    + message(failure.get())
                     + ". No damage to it is known: correct the cause (free space, permissions, the mount, the disk),"
                     + " start the node again, and keep the directory");
         }

@@ -53,9 +53,9 @@ final class StatusSampler {
         if (node.getNodeState() != State.STATE_LEADER) {
             return Optional.empty();
         }
-        Set<NodeId> heard = new TreeSet<>();
-        node.listAlivePeers().forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(heard::add));
-        return Optional.of(heard);
+        Set<NodeId> reachable = new TreeSet<>();
+        node.listAlivePeers().forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(reachable::add));
+        return Optional.of(reachable);
     }
 
     void close() {

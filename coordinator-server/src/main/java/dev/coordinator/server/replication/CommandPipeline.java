@@ -149,8 +149,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     }
 
     /** Appends an update of the keys for fencing tokens if this node is the leader; otherwise nothing is appended. */
-    public void proposeKeyUpdate(KeyUpdate news, UpdateCallback callback) {
-        propose(SystemUpdates.of(news, callback));
+    public void proposeKeyUpdate(KeyUpdate update, UpdateCallback callback) {
+        propose(SystemUpdates.of(update, callback));
     }
 
     /**
@@ -168,7 +168,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             status = connectedLog().status();
             others = connectedPeers();
         }
-        if (status.role() == LogStatus.Role.FOLLOWER && status.leader().isPresent()) {
+        if (status.role() == LogStatus.RaftRole.FOLLOWER && status.leader().isPresent()) {
             others.send(
                     status.leader().get(),
                     PeerMessageCodec.encode(new PeerMessage.ProposeKey(key)),
@@ -410,7 +410,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private void updateRoute() {
         LogStatus status = log == null ? LogStatus.UNKNOWN : log.status();
         boolean remote =
-                status.role() == LogStatus.Role.FOLLOWER && status.leader().isPresent();
+                status.role() == LogStatus.RaftRole.FOLLOWER && status.leader().isPresent();
         if (!remote) {
             leaderRoute = LeaderRoute.UNKNOWN;
         } else if (!(leaderRoute instanceof LeaderRoute.Remote known)

@@ -28,12 +28,12 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
 
     ForwardedBatch(
             CommandPipeline owner,
-            LeaderRoute.Remote away,
+            LeaderRoute.Remote route,
             List<PendingCommand> batch,
             boolean urgent,
             Executor callbackExecutor) {
         this.owner = owner;
-        this.route = away;
+        this.route = route;
         this.batch = batch;
         this.urgent = urgent;
         this.callbackExecutor = callbackExecutor;

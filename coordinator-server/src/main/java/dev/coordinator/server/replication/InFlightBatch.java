@@ -125,8 +125,8 @@ final class InFlightBatch implements Proposal {
                     Optional.empty(), deliveryProgressUpdate, Optional.empty(), UpdateCallback.IGNORED);
         }
 
-        static SystemUpdates of(KeyUpdate news, UpdateCallback callback) {
-            return new SystemUpdates(Optional.empty(), DeliveryProgressUpdate.NONE, Optional.of(news), callback);
+        static SystemUpdates of(KeyUpdate update, UpdateCallback callback) {
+            return new SystemUpdates(Optional.empty(), DeliveryProgressUpdate.NONE, Optional.of(update), callback);
         }
 
         /** @param inForce the roster after this entry */

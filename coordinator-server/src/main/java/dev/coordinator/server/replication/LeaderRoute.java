@@ -12,7 +12,7 @@ import java.util.Set;
 sealed interface LeaderRoute {
 
     /** No leader is known. */
-    record Unknown() implements LeaderRoute {}
+    record NoLeader() implements LeaderRoute {}
 
     /** This node is the leader; batches are appended to its log. */
     record Local(Term term, RouteState routeState, InFlightBatches inFlightBatches) implements LeaderRoute {
@@ -28,8 +28,8 @@ sealed interface LeaderRoute {
         }
     }
 
-    /** The one instance of {@link Unknown}. */
-    LeaderRoute UNKNOWN = new Unknown();
+    /** The one instance of {@link NoLeader}. */
+    LeaderRoute UNKNOWN = new NoLeader();
 
     /** Batches in flight on a route, and what followers have yet to learn. Guarded by the lock of the route's owner. */
     final class RouteState {

@@ -17,10 +17,10 @@ public final class LogReplayer {
 
     /** Starts with the state of a snapshot. */
     public void installSnapshot(InputStream snapshot) throws IOException {
-        SnapshotCodec.RestoredSnapshot<LeaseStateMachine> image =
+        SnapshotCodec.RestoredSnapshot<LeaseStateMachine> restored =
                 SnapshotCodec.read(snapshot, LeaseStateMachine::from, LeaseStateMachine::restore);
-        machine = image.state();
-        nodes = image.nodes();
+        machine = restored.state();
+        nodes = restored.nodes();
     }
 
     /** Applies the next entry. */

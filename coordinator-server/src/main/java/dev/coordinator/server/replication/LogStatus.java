@@ -14,13 +14,13 @@ import java.util.Optional;
  * @param lastLogIndex the last entry stored here
  */
 public record LogStatus(
-        Role role, long term, Optional<NodeId> leader, long appliedIndex, long committedIndex, long lastLogIndex) {
+        RaftRole role, long term, Optional<NodeId> leader, long appliedIndex, long committedIndex, long lastLogIndex) {
 
     /** Status before anything is known. */
-    public static final LogStatus UNKNOWN = new LogStatus(Role.CANDIDATE, 0, Optional.empty(), 0, 0, 0);
+    public static final LogStatus UNKNOWN = new LogStatus(RaftRole.CANDIDATE, 0, Optional.empty(), 0, 0, 0);
 
     /** Raft role of a node. */
-    public enum Role {
+    public enum RaftRole {
         LEADER,
         FOLLOWER,
         /** Candidate in an election, or without a known leader. */

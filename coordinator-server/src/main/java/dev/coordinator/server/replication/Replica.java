@@ -141,20 +141,20 @@ public final class Replica implements ReplicatedStateMachine {
 
     @Override
     public void installSnapshot(long index, InputStream snapshot) throws IOException {
-        SnapshotCodec.RestoredSnapshot<LeaseStateMachine> image =
+        SnapshotCodec.RestoredSnapshot<LeaseStateMachine> restored =
                 SnapshotCodec.read(snapshot, LeaseStateMachine::from, LeaseStateMachine::restore);
         stateLock.lock();
         try {
-            machine = image.state();
-            rosterHolder.replicated(image.nodes());
-            outbox.restore(image.outbox());
-            keys.restore(image.keys());
+            machine = restored.state();
+            rosterHolder.replicated(restored.nodes());
+            outbox.restore(restored.outbox());
+            keys.restore(restored.keys());
             appliedIndex.advanceTo(index);
         } finally {
             stateLock.unlock();
         }
         listeners.forEach(
-                listener -> listener.stateReplaced(index, image.state().time()));
+                listener -> listener.stateReplaced(index, restored.state().time()));
     }
 
     /** Runs a query on the current state. */

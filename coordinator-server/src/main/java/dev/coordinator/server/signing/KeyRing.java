@@ -60,14 +60,14 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
      *
      * @param nodes nodes of the cluster; only these may publish keys, unless the log does not contain a roster yet
      */
-    public KeyRing apply(KeyUpdate news, ClusterTime now, Roster nodes) {
-        if (news instanceof KeyUpdate.Rotation rotation) {
+    public KeyRing apply(KeyUpdate update, ClusterTime now, Roster nodes) {
+        if (update instanceof KeyUpdate.Rotation rotation) {
             return rotated(rotation.revoke(), now);
         }
-        if (news instanceof KeyUpdate.Proposed proposed) {
+        if (update instanceof KeyUpdate.Proposed proposed) {
             return withProposed(proposed.key(), now, nodes);
         }
-        throw new IllegalStateException("no rule for " + news);
+        throw new IllegalStateException("no rule for " + update);
     }
 
     private KeyRing rotated(boolean revoke, ClusterTime now) {
@@ -213,16 +213,16 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
          * @param nodes nodes of the cluster after the entry
          * @param nodesChanged whether the entry changed the nodes
          */
-        public void applied(Optional<KeyUpdate> news, Roster nodes, boolean nodesChanged, ClusterTime now) {
-            if (news.isPresent() || nodesChanged) {
+        public void applied(Optional<KeyUpdate> update, Roster nodes, boolean nodesChanged, ClusterTime now) {
+            if (update.isPresent() || nodesChanged) {
                 KeyRing among = nodesChanged ? ring.retainMembers(nodes, now) : ring;
-                ring = news.map(each -> among.apply(each, now, nodes)).orElse(among);
+                ring = update.map(each -> among.apply(each, now, nodes)).orElse(among);
             }
         }
 
         /** Replaces the keys by those of a snapshot. */
-        public void restore(KeyRing image) {
-            ring = image;
+        public void restore(KeyRing snapshot) {
+            ring = snapshot;
         }
 
         public KeyRing ring() {

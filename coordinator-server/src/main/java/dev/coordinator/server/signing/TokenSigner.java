@@ -58,7 +58,7 @@ public final class TokenSigner implements AutoCloseable {
         try {
             thread.execute(() -> taker.accept(signed(claims)));
         } catch (RejectedExecutionException tooMuch) {
-            meter.signed(SigningListener.Outcome.OVERLOADED);
+            meter.signed(SigningListener.SigningOutcome.OVERLOADED);
             taker.accept(Optional.empty());
         }
     }
@@ -73,7 +73,7 @@ public final class TokenSigner implements AutoCloseable {
         } catch (GeneralSecurityException | RuntimeException e) {
             LOG.error("event=fencing-token-not-signed", e);
         }
-        meter.signed(token.isPresent() ? SigningListener.Outcome.SIGNED : SigningListener.Outcome.NO_KEY);
+        meter.signed(token.isPresent() ? SigningListener.SigningOutcome.SIGNED : SigningListener.SigningOutcome.NO_KEY);
         return token;
     }
 
@@ -104,7 +104,7 @@ public final class TokenSigner implements AutoCloseable {
     public interface SigningListener {
 
         /** Result of a request. */
-        enum Outcome {
+        enum SigningOutcome {
             /** The token was signed. */
             SIGNED,
             /** The node has no published key: it has just started, or cannot reach the leader. */
@@ -114,7 +114,7 @@ public final class TokenSigner implements AutoCloseable {
         }
 
         /** Called once for each requested token. */
-        void signed(Outcome outcome);
+        void signed(SigningOutcome outcome);
     }
 
     /**

@@ -5,7 +5,7 @@ import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.ReloadedFiles.Status.Failure;
+import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
@@ -42,15 +42,15 @@ public final class ListenerTls {
 
     private final TlsFiles sources;
     private final InstantSource clock;
-    private final Map<Kind, ReloadingSslContext> contexts = new LinkedHashMap<>();
-    private final ReloadedFiles<Loaded> files;
+    private final Map<ContextKey, ReloadingSslContext> contexts = new LinkedHashMap<>();
+    private final ReloadedFiles<LoadedContexts> files;
     private Instant lastExpiryWarning = Instant.EPOCH;
 
     /** Key of the contexts of one listener. */
-    private record Kind(boolean server, List<String> protocols) {}
+    private record ContextKey(boolean server, List<String> protocols) {}
 
     /** What was made from the files. */
-    private record Loaded(TlsMaterial material, Map<Kind, SslContext> contexts) {}
+    private record LoadedContexts(TlsMaterial material, Map<ContextKey, SslContext> contexts) {}
 
     private ListenerTls(TlsFiles sources, InstantSource clock) throws ConfigurationException {
         this.sources = sources;
@@ -58,16 +58,16 @@ public final class ListenerTls {
         this.files = new ReloadedFiles<>(this::load, clock);
     }
 
-    private Loaded load(FileReader reader) throws ConfigurationException {
+    private LoadedContexts load(FileReader reader) throws ConfigurationException {
         TlsMaterial material = TlsMaterial.parse(sources, reader, clock.instant());
         // Builds a context even if none is used yet, to detect material that TLS rejects before anything listens.
-        Set<Kind> kinds = new LinkedHashSet<>(List.of(new Kind(true, List.of())));
+        Set<ContextKey> kinds = new LinkedHashSet<>(List.of(new ContextKey(true, List.of())));
         kinds.addAll(contexts.keySet());
-        Map<Kind, SslContext> fresh = new LinkedHashMap<>();
-        for (Kind kind : kinds) {
+        Map<ContextKey, SslContext> fresh = new LinkedHashMap<>();
+        for (ContextKey kind : kinds) {
             fresh.put(kind, build(kind, material));
         }
-        return new Loaded(material, fresh);
+        return new LoadedContexts(material, fresh);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ListenerTls {
      * @param protocols for ALPN, the preferred one first; empty: no ALPN
      */
     public SslContext serverContext(List<String> protocols) {
-        return context(new Kind(true, List.copyOf(protocols)));
+        return context(new ContextKey(true, List.copyOf(protocols)));
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ListenerTls {
      * called.
      */
     public SslContext clientContext() {
-        return context(new Kind(false, List.of()));
+        return context(new ContextKey(false, List.of()));
     }
 
     /** The certificate in use, and whether the last change of the files was accepted. Never blocks. */
@@ -166,7 +166,7 @@ public final class ListenerTls {
         }
     }
 
-    private synchronized SslContext context(Kind kind) {
+    private synchronized SslContext context(ContextKey kind) {
         ReloadingSslContext known = contexts.get(kind);
         if (known != null) {
             return known;
@@ -181,7 +181,7 @@ public final class ListenerTls {
         }
     }
 
-    private SslContext build(Kind kind, TlsMaterial from) throws ConfigurationException {
+    private SslContext build(ContextKey kind, TlsMaterial from) throws ConfigurationException {
         return kind.server()
                 ? SslContextFactory.server(sources, from, kind.protocols())
                 : SslContextFactory.client(sources, from);
@@ -316,7 +316,7 @@ public final class ListenerTls {
             Instant loaded,
             Optional<Failure> failure) {
 
-        static CertificateStatus of(String listener, TlsMaterial tlsMaterial, ReloadedFiles.Status files) {
+        static CertificateStatus of(String listener, TlsMaterial tlsMaterial, ReloadedFiles.ReloadStatus files) {
             X509Certificate own = tlsMaterial.certificate();
             return new CertificateStatus(
                     listener,

@@ -14,16 +14,16 @@ import java.util.Optional;
 final class ChangeBuffer {
 
     /** Change with its position in the log. */
-    record Entry(StreamPosition streamPosition, Change change) {}
+    record BufferedChange(StreamPosition streamPosition, Change change) {}
 
-    private final Entry[] slots;
+    private final BufferedChange[] slots;
     private long first;
     private long end;
     private StreamPosition known = StreamPosition.after(0);
     private long replacedAt;
 
     ChangeBuffer(int capacity) {
-        slots = new Entry[capacity];
+        slots = new BufferedChange[capacity];
     }
 
     synchronized void append(long logIndex, List<Change> changes) {
@@ -33,7 +33,7 @@ final class ChangeBuffer {
                 known = slots[slot(first)].streamPosition().next();
                 first++;
             }
-            slots[slot(end)] = new Entry(new StreamPosition(logIndex, ordinal++), change);
+            slots[slot(end)] = new BufferedChange(new StreamPosition(logIndex, ordinal++), change);
             end++;
         }
     }
@@ -46,7 +46,7 @@ final class ChangeBuffer {
     }
 
     /** Returns the change with this number; empty if it was overwritten or does not exist yet. */
-    synchronized Optional<Entry> get(long number) {
+    synchronized Optional<BufferedChange> get(long number) {
         return number >= first && number < end ? Optional.of(slots[slot(number)]) : Optional.empty();
     }
 

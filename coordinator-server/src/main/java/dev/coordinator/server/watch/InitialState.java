@@ -18,9 +18,9 @@ final class InitialState {
     /** Number of pools per page. Limits how long a read locks the state. */
     static final int PAGE = 256;
 
-    private record Page(Optional<PoolName> last, long index) {}
+    private record PageBoundary(Optional<PoolName> last, long index) {}
 
-    private final List<Page> pages = new ArrayList<>();
+    private final List<PageBoundary> pages = new ArrayList<>();
     private final ArrayDeque<PoolView> unsent = new ArrayDeque<>();
     private Optional<PoolName> lastRead = Optional.empty();
     private boolean complete;
@@ -31,7 +31,7 @@ final class InitialState {
         if (!pools.isEmpty()) {
             lastRead = Optional.of(pools.get(pools.size() - 1).name());
         }
-        pages.add(new Page(complete ? Optional.empty() : lastRead, logIndex));
+        pages.add(new PageBoundary(complete ? Optional.empty() : lastRead, logIndex));
     }
 
     Optional<PoolView> pollUnsent() {
@@ -70,7 +70,7 @@ final class InitialState {
         if (index > lastIndex()) {
             return false;
         }
-        for (Page page : pages) {
+        for (PageBoundary page : pages) {
             if (page.last().isEmpty() || pool.compareTo(page.last().get()) <= 0) {
                 return index <= page.index();
             }

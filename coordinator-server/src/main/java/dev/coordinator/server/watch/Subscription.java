@@ -1,7 +1,7 @@
 package dev.coordinator.server.watch;
 
 import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.watch.ChangeBuffer.Entry;
+import dev.coordinator.server.watch.ChangeBuffer.BufferedChange;
 import dev.coordinator.server.watch.WatchCursor.StreamPosition;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
 import dev.coordinator.server.watch.Watcher.WatchMessage;
@@ -116,7 +116,7 @@ final class Subscription {
         while (!resyncDue && watcher.isReady()) {
             Optional<PoolView> pool = state.pollUnsent();
             if (pool.isPresent()) {
-                send(StreamPosition.NOWHERE, new WatchMessage.Present(pool.get()));
+                send(StreamPosition.NOWHERE, new WatchMessage.CurrentState(pool.get()));
             } else if (state.isComplete()) {
                 finishInitialState(state);
                 return;
@@ -174,7 +174,7 @@ final class Subscription {
                 hub.execute(this::sendAvailable);
                 return;
             } else {
-                Optional<Entry> each = ring.get(pending);
+                Optional<BufferedChange> each = ring.get(pending);
                 if (each.isPresent()) {
                     sendIfWanted(each.get());
                     pending++;
@@ -188,7 +188,7 @@ final class Subscription {
         }
     }
 
-    private void sendIfWanted(Entry each) {
+    private void sendIfWanted(BufferedChange each) {
         if (matches(each)) {
             next = each.streamPosition().next();
             backlog = Math.max(0, backlog - 1);
@@ -202,14 +202,14 @@ final class Subscription {
      * Cursor after a change. While pages reflect different log entries there is no exact position, and the watch must
      * start again.
      */
-    private StreamPosition cursorAfter(Entry each) {
+    private StreamPosition cursorAfter(BufferedChange each) {
         boolean exact = initialState
                 .map(state -> state.isConsistent() || each.streamPosition().index() > state.lastIndex())
                 .orElse(true);
         return exact ? each.streamPosition().next() : StreamPosition.NOWHERE;
     }
 
-    private boolean matches(Entry each) {
+    private boolean matches(BufferedChange each) {
         return !each.streamPosition().isBefore(next)
                 && filter.matches(each.change().pool())
                 && initialState

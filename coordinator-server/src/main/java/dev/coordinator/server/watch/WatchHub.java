@@ -95,7 +95,7 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** Maximum number of watches. */
-    public int mostWatches() {
+    public int maxWatches() {
         return limits.watches();
     }
 

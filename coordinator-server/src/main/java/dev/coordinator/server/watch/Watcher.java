@@ -26,12 +26,12 @@ public interface Watcher {
     void send(WatchCursor cursor, WatchMessage message);
 
     /**
-     * Reads up to {@code most} matching pools in order of name, starting after {@code after}.
+     * Reads up to {@code max} matching pools in order of name, starting after {@code after}.
      *
      * <p>The first page, for which {@code after} is empty, must reflect every command that was answered before; later
      * pages must not be older. A watcher that cannot read must cancel its watch.
      */
-    void read(Optional<PoolName> after, int most, PageReader reader);
+    void read(Optional<PoolName> after, int max, PageReader reader);
 
     /** The watcher has more unsent changes than allowed, and was disconnected. */
     void closedAsTooSlow();
@@ -54,7 +54,7 @@ public interface Watcher {
     sealed interface WatchMessage {
 
         /** Current state of a matching pool. Only sent before {@link Synced}. */
-        record Present(PoolView pool) implements WatchMessage {}
+        record CurrentState(PoolView pool) implements WatchMessage {}
 
         /** All matching pools were sent; changes follow. */
         record Synced() implements WatchMessage {}

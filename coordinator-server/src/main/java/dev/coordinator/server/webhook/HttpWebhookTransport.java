@@ -4,7 +4,7 @@ import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.ReloadedFiles.Status.Failure;
+import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import dev.coordinator.server.config.WebhookSettings;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
@@ -57,14 +57,14 @@ final class HttpWebhookTransport implements WebhookTransport {
     private static final Duration MAX_RETRY_AFTER = Duration.ofNanos(Backoff.MAX_RETRY_AFTER_NANOS);
 
     /** What was made of the files. */
-    private record Loaded(WebhookSigner webhookSigner, HttpClient client) {}
+    private record SigningClient(WebhookSigner webhookSigner, HttpClient client) {}
 
     private final WebhookSettings settings;
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final LongSupplier wallMillis;
     private final String userAgent;
-    private final ReloadedFiles<Loaded> files;
+    private final ReloadedFiles<SigningClient> files;
 
     /**
      * Creates a transport that is ready to send.
@@ -113,11 +113,11 @@ final class HttpWebhookTransport implements WebhookTransport {
                 files.value().webhookSigner().keyIds());
     }
 
-    private Loaded load(FileReader reader) throws ConfigurationException {
+    private SigningClient load(FileReader reader) throws ConfigurationException {
         List<WebhookSecret> secrets = new ArrayList<>();
         for (Path file : settings.secretFiles()) {
             secrets.add(WebhookSecret.parse(read(file, reader))
-                    .orElseThrow(() -> unfit(
+                    .orElseThrow(() -> unusable(
                             file,
                             "must contain whsec_ and the base64 of 24 to 64 random bytes; create it with:"
                                     + " echo \"whsec_$(openssl rand -base64 32)\"")));
@@ -130,18 +130,18 @@ final class HttpWebhookTransport implements WebhookTransport {
         if (settings.caFile().isPresent()) {
             client.sslContext(trusting(settings.caFile().get(), reader));
         }
-        return new Loaded(new WebhookSigner(secrets), client.build());
+        return new SigningClient(new WebhookSigner(secrets), client.build());
     }
 
     private String read(Path file, FileReader reader) throws ConfigurationException {
         try {
             return reader.read(file, StandardCharsets.ISO_8859_1);
         } catch (BoundedTextFile.UnreadableException e) {
-            throw unfit(file, e.why());
+            throw unusable(file, e.why());
         }
     }
 
-    private ConfigurationException unfit(Path file, String why) {
+    private ConfigurationException unusable(Path file, String why) {
         return new ConfigurationException("webhook " + settings.name(), file + " " + why);
     }
 
@@ -156,7 +156,7 @@ final class HttpWebhookTransport implements WebhookTransport {
                 store.setCertificateEntry("authority-" + store.size(), certificate);
             }
             if (store.size() == 0) {
-                throw unfit(file, "contains no certificate");
+                throw unusable(file, "contains no certificate");
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
@@ -166,25 +166,25 @@ final class HttpWebhookTransport implements WebhookTransport {
         } catch (ConfigurationException e) {
             throw e;
         } catch (GeneralSecurityException | IOException e) {
-            throw unfit(file, "contains no valid PEM certificates: " + e.getMessage());
+            throw unusable(file, "contains no valid PEM certificates: " + e.getMessage());
         }
     }
 
     @Override
     public void send(WebhookMessage message, Consumer<DeliveryResult> callback) {
         try {
-            Loaded now = files.value();
-            CompletableFuture<DeliveryResult> heard = new CompletableFuture<>();
+            SigningClient now = files.value();
+            CompletableFuture<DeliveryResult> received = new CompletableFuture<>();
             CompletableFuture<HttpResponse<Boolean>> sent = now.client()
                     .sendAsync(request(message, now.webhookSigner()), answer -> {
-                        heard.complete(read(answer));
+                        received.complete(read(answer));
                         return new DiscardingBodySubscriber();
                     });
             ScheduledFuture<?> end =
                     timer.schedule(() -> sent.cancel(true), settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
             CompletableFuture<?> unused = sent.whenComplete((answer, failed) -> {
                 end.cancel(false);
-                callback.accept(heard.getNow(DeliveryResult.noResponse(why(failed))));
+                callback.accept(received.getNow(DeliveryResult.noResponse(why(failed))));
             });
         } catch (RejectedExecutionException closed) {
             callback.accept(DeliveryResult.noResponse("the node is stopping"));

@@ -177,7 +177,7 @@ final class WebhookDispatcher {
         missedNoticeSentUpTo = missedNoticeSentUpTo.later(replicated.missedNoticeSentUpTo());
         if (replicated.missedUpTo().compareTo(missedUpTo) > 0) {
             missedUpTo = replicated.missedUpTo();
-            if (replicated.owesMissedNotice()) {
+            if (replicated.isMissedNoticePending()) {
                 LOG.warn("event=webhook-missed webhook={} up-to={}", name, missedUpTo);
                 metrics.missed(name);
             }
@@ -225,11 +225,11 @@ final class WebhookDispatcher {
         send(client.event(poolQueue.head().event()), (result, sentAt) -> eventEnded(poolQueue, result, sentAt));
     }
 
-    private interface ResultHandler {
+    private interface DeliveryCallback {
         void handle(DeliveryResult result, long sentAt);
     }
 
-    private void send(WebhookMessage message, ResultHandler handler) {
+    private void send(WebhookMessage message, DeliveryCallback handler) {
         inFlight++;
         int of = generation;
         long sentAt = now();

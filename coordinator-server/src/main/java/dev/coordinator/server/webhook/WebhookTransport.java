@@ -6,7 +6,7 @@ import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
-import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.Verdict;
+import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -35,21 +35,21 @@ interface WebhookTransport {
      * @param why description without any part of the request or response that may be secret
      * @param retryDelay delay before the next attempt that the receiver requested
      */
-    record DeliveryResult(Verdict verdict, String why, Duration retryDelay) {
+    record DeliveryResult(AttemptOutcome verdict, String why, Duration retryDelay) {
 
         /** The receiver responded with that status. */
         static DeliveryResult ofStatus(int status, Duration retryAfter) {
-            Verdict verdict = switch (status) {
-                case 410 -> Verdict.GONE;
-                case 400, 413, 415, 422 -> Verdict.REFUSED;
-                default -> status >= 200 && status < 300 ? Verdict.DELIVERED : Verdict.FAILED;
+            AttemptOutcome verdict = switch (status) {
+                case 410 -> AttemptOutcome.GONE;
+                case 400, 413, 415, 422 -> AttemptOutcome.REFUSED;
+                default -> status >= 200 && status < 300 ? AttemptOutcome.DELIVERED : AttemptOutcome.FAILED;
             };
             return new DeliveryResult(verdict, "status " + status, retryAfter);
         }
 
         /** There was no response. */
         static DeliveryResult noResponse(String why) {
-            return new DeliveryResult(Verdict.FAILED, why, Duration.ZERO);
+            return new DeliveryResult(AttemptOutcome.FAILED, why, Duration.ZERO);
         }
     }
 
@@ -79,7 +79,7 @@ interface WebhookTransport {
         void send(WebhookMessage message, Consumer<DeliveryResult> callback) {
             long began = monotonicNanos.getAsLong();
             webhookTransport.send(message, result -> {
-                metrics.tried(webhook, result.verdict(), monotonicNanos.getAsLong() - began);
+                metrics.attemptEnded(webhook, result.verdict(), monotonicNanos.getAsLong() - began);
                 callback.accept(result);
             });
         }

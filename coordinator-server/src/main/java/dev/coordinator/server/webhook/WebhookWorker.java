@@ -60,9 +60,9 @@ final class WebhookWorker implements AutoCloseable {
         sending.allowCoreThreadTimeOut(true);
         try {
             sender = new HttpWebhookTransport(settings, sending, thread, context.wallMillis(), context.version());
-        } catch (ConfigurationException unfit) {
+        } catch (ConfigurationException unusable) {
             close();
-            throw unfit;
+            throw unusable;
         }
         WebhookClient client =
                 new WebhookClient(context.clusterId(), name, context.bodies(), sender, context.metrics(), nanos);

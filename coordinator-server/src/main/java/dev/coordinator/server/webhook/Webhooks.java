@@ -130,18 +130,18 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private void report(long now) {
-        SortedMap<WebhookName, DeliveryProgress> news = new TreeMap<>();
+        SortedMap<WebhookName, DeliveryProgress> progressByName = new TreeMap<>();
         for (WebhookWorker worker : workers) {
             DeliveryProgress known = outbox.progress(worker.name()).orElse(DeliveryProgress.NONE);
             DeliveryProgress merged = known.max(worker.progress());
             if (!merged.equals(known) || known.equals(DeliveryProgress.NONE)) {
-                news.put(worker.name(), merged);
+                progressByName.put(worker.name(), merged);
             }
         }
         SortedSet<WebhookName> unknown = new TreeSet<>(outbox.webhooks());
         workers.forEach(worker -> unknown.remove(worker.name()));
         boolean forget = now - leaderSince >= TimeUnit.SECONDS.toNanos(FORGET_AFTER_SECONDS);
-        DeliveryProgressUpdate update = new DeliveryProgressUpdate(news, forget ? unknown : new TreeSet<>());
+        DeliveryProgressUpdate update = new DeliveryProgressUpdate(progressByName, forget ? unknown : new TreeSet<>());
         if (!update.isEmpty()) {
             update.removed().forEach(name -> LOG.info("event=webhook-forgotten webhook={}", name));
             reporting.accept(update);
@@ -187,7 +187,7 @@ public final class Webhooks implements AutoCloseable {
     public interface DeliveryMetrics {
 
         /** An attempt has ended. */
-        void tried(WebhookName webhook, Verdict verdict, long nanos);
+        void attemptEnded(WebhookName webhook, AttemptOutcome outcome, long nanos);
 
         /** An event will not be delivered. */
         void deadLetter(WebhookName webhook, DeadLetter why);
@@ -206,7 +206,7 @@ public final class Webhooks implements AutoCloseable {
         }
 
         /** Outcome of an attempt. */
-        enum Verdict {
+        enum AttemptOutcome {
             /** The receiver accepted the message. */
             DELIVERED,
             /** The receiver permanently rejected the message. */

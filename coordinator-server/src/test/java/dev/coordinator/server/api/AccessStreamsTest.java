@@ -89,7 +89,7 @@ final class AccessStreamsTest {
 
         assertThat(session.observer.error().getCode()).isEqualTo(Code.UNAUTHENTICATED_VALUE);
         assertThat(watch.error().getCode()).isEqualTo(Code.UNAUTHENTICATED_VALUE);
-        assertThat(guarded.audited).extracting(Audit.Entry::call).containsExactlyInAnyOrder("Session", "Watch");
+        assertThat(guarded.audited).extracting(Audit.AuditEntry::call).containsExactlyInAnyOrder("Session", "Watch");
     }
 
     @Test
@@ -126,8 +126,8 @@ final class AccessStreamsTest {
         guarded.rules(concat(new String[] {"principals:", principal("a", "a")}, grants));
 
         await().untilAsserted(() -> assertThat(guarded.audited)
-                .filteredOn(entry -> entry.kind() == Audit.Kind.OPERATION)
-                .extracting(Audit.Entry::principal, Audit.Entry::call, Audit.Entry::outcome)
+                .filteredOn(entry -> entry.kind() == Audit.AuditKind.OPERATION)
+                .extracting(Audit.AuditEntry::principal, Audit.AuditEntry::call, Audit.AuditEntry::outcome)
                 .containsExactly(tuple("admin", "SaveBackup", "UNAUTHENTICATED")));
     }
 

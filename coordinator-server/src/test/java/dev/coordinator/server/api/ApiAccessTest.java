@@ -68,10 +68,12 @@ final class ApiAccessTest {
         assertThat(wrong.getCode()).isEqualTo(Code.UNAUTHENTICATED_VALUE);
         assertThat(info(wrong).getReason()).isEqualTo("BAD_CREDENTIAL");
         assertThat(guarded.audited)
-                .extracting(Audit.Entry::kind, Audit.Entry::call, Audit.Entry::outcome)
+                .extracting(Audit.AuditEntry::kind, Audit.AuditEntry::call, Audit.AuditEntry::outcome)
                 .containsExactly(
-                        org.assertj.core.groups.Tuple.tuple(Audit.Kind.UNAUTHENTICATED, "CheckIn", "NO_CREDENTIAL"),
-                        org.assertj.core.groups.Tuple.tuple(Audit.Kind.UNAUTHENTICATED, "CheckIn", "BAD_CREDENTIAL"));
+                        org.assertj.core.groups.Tuple.tuple(
+                                Audit.AuditKind.UNAUTHENTICATED, "CheckIn", "NO_CREDENTIAL"),
+                        org.assertj.core.groups.Tuple.tuple(
+                                Audit.AuditKind.UNAUTHENTICATED, "CheckIn", "BAD_CREDENTIAL"));
     }
 
     @Test
@@ -92,7 +94,7 @@ final class ApiAccessTest {
                 .containsEntry("instance", "b")
                 .containsEntry("principal", "a");
         assertThat(info(elsewhere).getMetadataMap()).containsEntry("pool", "other");
-        assertThat(guarded.audited.get(0).kind()).isEqualTo(Audit.Kind.DENIED);
+        assertThat(guarded.audited.get(0).kind()).isEqualTo(Audit.AuditKind.DENIED);
         assertThat(guarded.audited.get(0).from()).isEqualTo("127.0.0.1");
     }
 
@@ -176,7 +178,7 @@ final class ApiAccessTest {
                 .getChangesList();
         assertThat(history.get(0).getActor()).isEqualTo("ops from 127.0.0.1 for root from 10.9.9.9");
         assertThat(guarded.audited).singleElement().satisfies(entry -> {
-            assertThat(entry.kind()).isEqualTo(Audit.Kind.OPERATION);
+            assertThat(entry.kind()).isEqualTo(Audit.AuditKind.OPERATION);
             assertThat(entry.principal()).isEqualTo("ops");
             assertThat(entry.credential()).isEqualTo("token");
             assertThat(entry.call()).isEqualTo("Pause");

@@ -49,9 +49,9 @@ final class ApiErrorsReferenceTest {
         Set<String> reasons = new TreeSet<>();
         Stream.<Enum<?>[]>of(
                         dev.coordinator.server.lease.CommandResult.RejectionReason.values(),
-                        AuthenticationFailure.Reason.values(),
+                        AuthenticationFailure.CredentialProblem.values(),
                         CommandFailure.values(),
-                        MembershipResult.Reason.values())
+                        MembershipResult.MembershipRejection.values())
                 .flatMap(Stream::of)
                 .forEach(reason -> reasons.add(reason.name()));
         for (Path folder : SOURCES) {

@@ -88,15 +88,15 @@ final class ApiServerTest {
         assertThat(health("")).isEqualTo(ServingStatus.SERVING);
         assertThat(health("coordinator.v1.LeaseService")).isEqualTo(ServingStatus.SERVING);
 
-        node.log.become(LogStatus.Role.CANDIDATE, Optional.empty());
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
         node.server.updateHealth();
         assertThat(health("")).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(health("coordinator.v1.PoolService")).isEqualTo(ServingStatus.NOT_SERVING);
 
-        node.log.become(LogStatus.Role.FOLLOWER, Optional.of(new NodeId("n2")));
+        node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
         await().until(() -> health("") == ServingStatus.SERVING);
 
-        node.log.become(LogStatus.Role.FAILED, Optional.of(new NodeId("n2")));
+        node.log.become(LogStatus.RaftRole.FAILED, Optional.of(new NodeId("n2")));
         await().until(() -> health("coordinator.v1.ClusterService") == ServingStatus.NOT_SERVING);
     }
 

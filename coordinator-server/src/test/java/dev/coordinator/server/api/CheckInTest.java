@@ -78,13 +78,13 @@ final class CheckInTest {
     @Test
     void electableIsTheDefault() {
         CheckInRequest silent = checkIn("orders", "a", 0, 0).build();
-        CheckInRequest unfit = checkIn("orders", "b", 0, 0)
+        CheckInRequest unusable = checkIn("orders", "b", 0, 0)
                 .setElectable(false)
                 .setUnelectableReason("disk")
                 .build();
 
         assertThat(node.leases().checkIn(silent).getRole()).isEqualTo(Role.ROLE_PRIMARY);
-        assertThat(node.leases().checkIn(unfit).getRole()).isEqualTo(Role.ROLE_UNELECTABLE);
+        assertThat(node.leases().checkIn(unusable).getRole()).isEqualTo(Role.ROLE_UNELECTABLE);
     }
 
     @Test
@@ -230,7 +230,7 @@ final class CheckInTest {
 
     @Test
     void withoutALeaderTheErrorAllowsARetryAfterADelay() {
-        node.log.become(LogStatus.Role.CANDIDATE, Optional.empty());
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
         node.log.fail(CommandFailure.NO_LEADER);
 
         Status status = rejection(checkIn("orders", "a", 11, 1));
@@ -267,7 +267,7 @@ final class CheckInTest {
 
     @Test
     void unknownOutcomeRequiresAHigherSeqAndNamesTheLeader() {
-        node.log.become(LogStatus.Role.FOLLOWER, Optional.of(new NodeId("n2")));
+        node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
         node.log.fail(CommandFailure.OUTCOME_UNKNOWN);
 
         Status status = rejection(checkIn("orders", "a", 11, 1));

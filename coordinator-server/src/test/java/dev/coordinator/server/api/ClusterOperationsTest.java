@@ -136,7 +136,7 @@ final class ClusterOperationsTest {
 
     @Test
     void followerNamesTheLeader() {
-        node.log.become(LogStatus.Role.FOLLOWER, Optional.of(new NodeId("n2")));
+        node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
 
         Status rejected = statusOf(() -> stub().removeNode(removeRequest("n1")));
 
@@ -144,7 +144,7 @@ final class ClusterOperationsTest {
         assertThat(info(rejected).getMetadataMap())
                 .containsEntry("leader", "n2")
                 .containsEntry("leader_address", "host2:7400");
-        node.log.become(LogStatus.Role.CANDIDATE, Optional.empty());
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
         assertRejected(statusOf(() -> stub().removeNode(removeRequest("n1"))), Code.UNAVAILABLE, "NO_LEADER");
     }
 
@@ -156,7 +156,7 @@ final class ClusterOperationsTest {
                         .rosterHolder
                         .replicated()
                         .memberInTransition()
-                        .map(clusterMember -> clusterMember.withState()))
+                        .map(clusterMember -> clusterMember.state()))
                 .contains(MemberState.LEAVING);
     }
 

@@ -133,7 +133,7 @@ final class ClusterUpgradeTest {
 
     @Test
     void onlyTheLeaderActivatesThem() {
-        log.become(LogStatus.Role.FOLLOWER, Optional.of(new NodeId("n2")));
+        log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
 
         assertRejected(statusOf(this::finalizeUpgrade), Code.UNAVAILABLE, "NOT_LEADER");
     }
@@ -167,7 +167,11 @@ final class ClusterUpgradeTest {
             assertRejected(statusOf(() -> finalizeAs(node, "admin")), Code.FAILED_PRECONDITION, "NOT_REACHED");
 
             assertThat(node.audited)
-                    .extracting(Audit.Entry::principal, Audit.Entry::call, Audit.Entry::verb, Audit.Entry::outcome)
+                    .extracting(
+                            Audit.AuditEntry::principal,
+                            Audit.AuditEntry::call,
+                            Audit.AuditEntry::verb,
+                            Audit.AuditEntry::outcome)
                     .containsExactly(
                             tuple("ops", "FinalizeUpgrade", "administer", "PERMISSION_DENIED"),
                             tuple("admin", "FinalizeUpgrade", "administer", "FAILED_PRECONDITION"));

@@ -37,7 +37,7 @@ final class GuardedNode implements AutoCloseable {
         "  - {to: [admin], may: [administer], pools: [\"*\"]}"
     };
 
-    final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
+    final List<Audit.AuditEntry> audited = new CopyOnWriteArrayList<>();
     final List<LimitKind> reached = new CopyOnWriteArrayList<>();
     final TestNode node;
     private final AccessControl access;
@@ -113,7 +113,7 @@ final class GuardedNode implements AutoCloseable {
 
     static final class Silence implements AccessMeter {
         @Override
-        public void authenticationFailed(AuthenticationFailure.Reason reason) {}
+        public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {}
 
         @Override
         public void permissionDenied(Permission permission) {}

@@ -32,7 +32,7 @@ final class HandshakeFailureAuditTest {
     @TempDir
     Path folder;
 
-    private final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
+    private final List<Audit.AuditEntry> audited = new CopyOnWriteArrayList<>();
     private final AtomicInteger counted = new AtomicInteger();
     private TestNode node;
 
@@ -78,10 +78,10 @@ final class HandshakeFailureAuditTest {
 
         assertThat(counted).hasValue(2);
         assertThat(audited)
-                .allMatch(line ->
-                        line.kind() == Audit.Kind.UNAUTHENTICATED && line.from().equals("127.0.0.1"))
+                .allMatch(line -> line.kind() == Audit.AuditKind.UNAUTHENTICATED
+                        && line.from().equals("127.0.0.1"))
                 .allMatch(line -> line.outcome().equals("HANDSHAKE_FAILED"))
-                .extracting(Audit.Entry::protocol)
+                .extracting(Audit.AuditEntry::protocol)
                 .containsExactly("grpc", "http");
         assertThat(audited.get(0).why()).isEqualTo("the client doesn't use TLS");
         assertThat(audited.get(1).why()).contains("certificate");

@@ -58,7 +58,7 @@ final class HttpProbesTest {
         assertThat(options(B + ":primary").headers().firstValue("allow")).contains("GET, HEAD, OPTIONS");
         assertThat(options("/v1/pools/none/primary").statusCode()).isEqualTo(404);
 
-        node.log.become(LogStatus.Role.FAILED, Optional.empty());
+        node.log.become(LogStatus.RaftRole.FAILED, Optional.empty());
         assertThat(options("/livez").statusCode()).isEqualTo(503);
         assertThat(options("/readyz").statusCode()).isEqualTo(503);
     }
@@ -147,12 +147,12 @@ final class HttpProbesTest {
         assertThat(http.get("/readyz").body()).isEqualTo("{\"ready\":true,\"reasons\":[]}\n");
         assertThat(status("/livez")).isEqualTo(200);
 
-        node.log.become(LogStatus.Role.CANDIDATE, Optional.empty());
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
         assertThat(status("/readyz")).isEqualTo(503);
         assertThat(http.get("/readyz").body()).contains("this node knows no leader");
         assertThat(status("/livez")).isEqualTo(200);
 
-        node.log.become(LogStatus.Role.FAILED, Optional.empty());
+        node.log.become(LogStatus.RaftRole.FAILED, Optional.empty());
         assertThat(status("/livez")).isEqualTo(503);
         assertThat(http.get("/livez").body()).contains("the node has failed");
     }

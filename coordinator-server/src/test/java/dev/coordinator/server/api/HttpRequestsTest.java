@@ -84,10 +84,10 @@ final class HttpRequestsTest {
 
         HttpResponse<String> scheduled =
                 http.post("/v1/pools/orders:scheduleSwitchOver", "{\"at\": \"2100-01-31T02:00:00.5+02:00\"}");
-        HttpResponse<String> misshapen = http.post("/v1/pools/orders:scheduleSwitchOver", "{\"at\": \"2100-02-31\"}");
+        HttpResponse<String> malformed = http.post("/v1/pools/orders:scheduleSwitchOver", "{\"at\": \"2100-02-31\"}");
 
         assertThat(message(scheduled)).endsWith("not 2100-01-31T00:00:00.500Z");
-        assertThat(message(misshapen)).contains("at: must be a time such as 2027-01-31T00:00:00Z, not \"2100-02-31\"");
+        assertThat(message(malformed)).contains("at: must be a time such as 2027-01-31T00:00:00Z, not \"2100-02-31\"");
     }
 
     @ParameterizedTest

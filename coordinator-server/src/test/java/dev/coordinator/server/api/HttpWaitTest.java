@@ -143,10 +143,10 @@ final class HttpWaitTest {
     void waitContinuesThroughAChangeOfLeader() throws Exception {
         CompletableFuture<JsonObject> waiting = sendWaiting(B);
 
-        node.log.become(LogStatus.Role.CANDIDATE, Optional.empty());
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
         node.log.fail(CommandFailure.NO_LEADER);
         HttpResponse<String> meanwhile = http.post(B + WAIT);
-        node.log.become(LogStatus.Role.FOLLOWER, Optional.of(new dev.coordinator.server.cluster.NodeId("n2")));
+        node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new dev.coordinator.server.cluster.NodeId("n2")));
         node.log.work();
         assertThat(waiting).isNotDone();
         http.post(A, "{\"release\": true}");
@@ -186,9 +186,9 @@ final class HttpWaitTest {
     void disconnectedClientIsForgotten() throws Exception {
         try (Socket socket = http.connect()) {
             HttpNode.write(socket, "POST " + B + WAIT + " HTTP/1.1\r\nHost: x\r\n\r\n");
-            await().until(() -> node.changes.waiters().count() == 1);
+            await().until(() -> node.changes.longPolls().count() == 1);
         }
-        await().until(() -> node.changes.waiters().count() == 0);
+        await().until(() -> node.changes.longPolls().count() == 0);
     }
 
     @ParameterizedTest
@@ -207,7 +207,7 @@ final class HttpWaitTest {
                 throw new AssertionError(e);
             }
         });
-        await().until(() -> node.changes.waiters().count() == 1);
+        await().until(() -> node.changes.longPolls().count() == 1);
         return response;
     }
 

@@ -30,7 +30,7 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
     private final List<PendingCommand> waiting = new ArrayList<>();
     private Optional<CommandFailure> commandFailure = Optional.empty();
     private Optional<NodeId> leader = Optional.of(new NodeId("n1"));
-    private LogStatus.Role role = LogStatus.Role.LEADER;
+    private LogStatus.RaftRole role = LogStatus.RaftRole.LEADER;
     private boolean isHeldBack;
     private boolean isBehind;
     private long index;
@@ -50,7 +50,7 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
         commandFailure = Optional.empty();
     }
 
-    synchronized void become(LogStatus.Role newRole, Optional<NodeId> newLeader) {
+    synchronized void become(LogStatus.RaftRole newRole, Optional<NodeId> newLeader) {
         role = newRole;
         leader = newLeader;
     }

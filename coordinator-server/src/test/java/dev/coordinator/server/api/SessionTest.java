@@ -224,11 +224,11 @@ final class SessionTest {
         CheckInResponse granted = old.checkIn(1, checkIn("orders", "a", 11, 1));
         latest.checkIn(1, checkIn("orders", "a", 11, 2));
 
-        CheckInRequest unfit = checkIn("orders", "a", 11, 3)
+        CheckInRequest unusable = checkIn("orders", "a", 11, 3)
                 .setElectable(false)
                 .setHoldingEpoch(granted.getEpoch())
                 .build();
-        node.leases().checkIn(unfit);
+        node.leases().checkIn(unusable);
 
         latest.nudged("orders", "a", NudgeReason.NUDGE_REASON_STEP_DOWN);
         assertThat(old.observer.rest()).isEmpty();

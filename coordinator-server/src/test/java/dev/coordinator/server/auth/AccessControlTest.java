@@ -33,13 +33,16 @@ final class AccessControlTest {
 
         assertThat(known(node.showing("old")).name()).isEqualTo("ops");
         assertThat(known(node.showing("new")).name()).isEqualTo("ops");
-        assertThat(rejected(node.showing("other")).reason()).isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+        assertThat(rejected(node.showing("other")).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
 
         Authentication stream = known(node.showing("old"));
         node.advanceSeconds(60);
 
-        assertThat(rejected(node.showing("old")).reason()).isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
-        assertThat(stream.failure().orElseThrow().reason()).isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
+        assertThat(rejected(node.showing("old")).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
+        assertThat(stream.failure().orElseThrow().reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
         assertThat(stream.name()).isEqualTo("ops");
         assertThat(node.reported).contains("refused BAD_CREDENTIAL", "refused CREDENTIAL_EXPIRED");
     }
@@ -55,9 +58,10 @@ final class AccessControlTest {
         assertThat(stream.failure()).isEmpty();
         node.advanceSeconds(1);
 
-        assertThat(stream.failure().orElseThrow().reason()).isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
+        assertThat(stream.failure().orElseThrow().reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
         assertThat(rejected(node.showing(certificate)).reason())
-                .isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
         assertThat(known(node.showing(List.of("DNS:ops.example"))).name())
                 .as("the next certificate of that name")
                 .isEqualTo("ops");
@@ -118,7 +122,7 @@ final class AccessControlTest {
                 .isEqualTo("ops");
         assertThat(known(node.showing(List.of("DNS:a.orders.example"))).name()).isEqualTo("orders-a");
         assertThat(rejected(node.showing(List.of("DNS:a.b.orders.example"))).reason())
-                .isEqualTo(AuthenticationFailure.Reason.NO_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
         assertThat(rejected(node.showing(List.of("URI:spiffe://a/ops"))).message())
                 .as("a pattern doesn't match the certificates of listed principals")
                 .contains("the name ops belongs to a principal");
@@ -130,12 +134,14 @@ final class AccessControlTest {
 
         assertThat(known(node.showingNothing(true)).name()).isEqualTo("local");
         assertThat(known(node.showingNothing(false)).name()).isEqualTo("anyone");
-        assertThat(rejected(node.showing("bad")).reason()).isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+        assertThat(rejected(node.showing("bad")).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
 
         node.write("grants: []");
         node.reloadRules();
 
-        assertThat(rejected(node.showingNothing(true)).reason()).isEqualTo(AuthenticationFailure.Reason.NO_CREDENTIAL);
+        assertThat(rejected(node.showingNothing(true)).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
     }
 
     @Test
@@ -152,7 +158,8 @@ final class AccessControlTest {
         assertThat(second.permissionsVersion()).isSameAs(stamp);
         node.control().tick();
 
-        assertThat(first.failure().orElseThrow().reason()).isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+        assertThat(first.failure().orElseThrow().reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
         assertThat(second.failure()).isEmpty();
         assertThat(second.permissionsVersion()).isNotSameAs(stamp);
     }
@@ -195,23 +202,23 @@ final class AccessControlTest {
 
         for (int i = 0; i < RateLimiter.MAX_FAILURES; i++) {
             assertThat(rejected(node.showing("bad" + i, "10.0.0.9")).reason())
-                    .isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+                    .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
         }
 
         assertThat(rejected(node.showing("bad", "10.0.0.9")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.TOO_MANY_FAILURES);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES);
         assertThat(known(node.showing("1", "10.0.0.9")).name())
                 .as("valid credentials from the address of an attacker")
                 .isEqualTo("a");
         assertThat(rejected(node.showing("bad", "10.0.0.8")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
 
         node.advanceSeconds(1);
 
         assertThat(rejected(node.showing("bad", "10.0.0.9")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
         assertThat(rejected(node.showing("bad", "10.0.0.9")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.TOO_MANY_FAILURES);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES);
     }
 
     @Test
@@ -223,8 +230,8 @@ final class AccessControlTest {
         }
 
         assertThat(rejected(node.showing("bad", "2001:db8::ffff")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.TOO_MANY_FAILURES);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES);
         assertThat(rejected(node.showing("bad", "2001:db8:0:1::1")).reason())
-                .isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
     }
 }

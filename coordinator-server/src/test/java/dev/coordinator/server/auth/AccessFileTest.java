@@ -87,9 +87,9 @@ final class AccessFileTest {
                 "grants: [{to: ['*'], may: [administer], pools: ['*']}]");
 
         assertThat(AccessNode.rejected(node.showingNothing(false)).reason())
-                .isEqualTo(AuthenticationFailure.Reason.NO_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
         assertThat(AccessNode.rejected(node.showingNothing(true)).reason())
-                .isEqualTo(AuthenticationFailure.Reason.NO_CREDENTIAL);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
     }
 
     @Test

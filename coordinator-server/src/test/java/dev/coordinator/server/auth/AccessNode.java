@@ -31,7 +31,7 @@ final class AccessNode {
         control = AccessControl.open(
                 file, () -> now, () -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()), new AccessMeter() {
                     @Override
-                    public void authenticationFailed(AuthenticationFailure.Reason reason) {
+                    public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {
                         reported.add("refused " + reason);
                     }
 
@@ -98,7 +98,7 @@ final class AccessNode {
     }
 
     static AuthenticationFailure rejected(AuthenticationResult authenticationResult) {
-        if (authenticationResult instanceof AuthenticationResult.Rejected rejected) {
+        if (authenticationResult instanceof AuthenticationResult.Unauthenticated rejected) {
             return rejected.failure();
         }
         throw new AssertionError("accepted: " + authenticationResult);

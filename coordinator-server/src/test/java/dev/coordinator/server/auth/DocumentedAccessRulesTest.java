@@ -85,7 +85,7 @@ final class DocumentedAccessRulesTest {
 
         assertThat(Permission.values())
                 .allSatisfy(permission -> assertThat(text).contains("| `" + permission.configName() + "` |"));
-        assertThat(AuthenticationFailure.Reason.values())
+        assertThat(AuthenticationFailure.CredentialProblem.values())
                 .allSatisfy(reason -> assertThat(text).contains("| " + reason + " |"));
         assertThat(PublicResource.values())
                 .allSatisfy(publicResource -> assertThat(text).contains("`" + publicResource.configName() + "`"));

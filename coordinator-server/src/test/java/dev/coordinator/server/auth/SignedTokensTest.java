@@ -79,11 +79,13 @@ final class SignedTokensTest {
         assertThat(known(node.showing(token)).failure()).isEmpty();
         node.advanceSeconds(1);
 
-        assertThat(stream.failure().orElseThrow().reason()).isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
-        assertThat(rejected(node.showing(token)).reason()).isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
+        assertThat(stream.failure().orElseThrow().reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
+        assertThat(rejected(node.showing(token)).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
         assertThat(rejected(node.showing(issuer.signed(TestTokenIssuer.about("y", NOW))))
                         .reason())
-                .isEqualTo(AuthenticationFailure.Reason.CREDENTIAL_EXPIRED);
+                .isEqualTo(AuthenticationFailure.CredentialProblem.CREDENTIAL_EXPIRED);
     }
 
     @Test
@@ -116,7 +118,7 @@ final class SignedTokensTest {
 
     private void assertRejected(String token, String why) {
         AuthenticationFailure authenticationFailure = rejected(node.showing(token));
-        assertThat(authenticationFailure.reason()).isEqualTo(AuthenticationFailure.Reason.BAD_CREDENTIAL);
+        assertThat(authenticationFailure.reason()).isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
         assertThat(authenticationFailure.message()).contains(why);
     }
 
@@ -171,7 +173,8 @@ final class SignedTokensTest {
             rejected(node.showing(new TestTokenIssuer("k1").signed(TestTokenIssuer.about("x", NOW.plusSeconds(60)))));
         }
 
-        assertThat(rejected(node.showing(other)).reason()).isEqualTo(AuthenticationFailure.Reason.TOO_MANY_FAILURES);
+        assertThat(rejected(node.showing(other)).reason())
+                .isEqualTo(AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES);
         assertThat(known(node.showing(good)).name()).as("was verified before").isEqualTo("x");
         assertThat(known(node.showing(other, "10.0.0.2")).name()).isEqualTo("y");
     }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.dns.PoolQuestion.Found;
+import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.lease.Operation;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -117,7 +117,7 @@ final class DnsAnswersTest {
     void noResolverKeepsAPrimaryBeyondItsLease(long left, long age, int ttl) {
         assertThat(primaryAfter(left, age).records())
                 .singleElement()
-                .extracting(DnsAnswer.Data::ttlSeconds)
+                .extracting(DnsAnswer.ResourceRecord::ttlSeconds)
                 .isEqualTo(ttl);
     }
 
@@ -128,7 +128,10 @@ final class DnsAnswersTest {
 
     private static DnsAnswer primaryAfter(long leftMillis, long ageMillis) {
         return new PoolQuestion(new PoolName("p"), true, false, DnsRecordType.A)
-                .answer(List.of(new Found("10.0.0.7:80", leftMillis, 1)), ageMillis, new DnsZone("c.test", List::of));
+                .answer(
+                        List.of(new MatchingInstance("10.0.0.7:80", leftMillis, 1)),
+                        ageMillis,
+                        new DnsZone("c.test", List::of));
     }
 
     @Test
@@ -168,7 +171,7 @@ final class DnsAnswersTest {
 
     private static final class Unmeasured implements AccessControl.AccessMeter {
         @Override
-        public void authenticationFailed(AuthenticationFailure.Reason reason) {}
+        public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {}
 
         @Override
         public void permissionDenied(Permission permission) {}

@@ -65,8 +65,8 @@ final class EvictionTest {
         story.at(10_000);
         story.evicts(a);
         Recovery recovery = new Recovery(1_700_000_010_000L, 0, false, PoolScenario.OPERATOR);
-        Recovery.Outcome outcome = recovery.recover(story.machine.snapshot());
-        StateSnapshot snapshot = ((Recovery.Outcome.Recovered) outcome).snapshot();
+        Recovery.RecoveryResult outcome = recovery.recover(story.machine.snapshot());
+        StateSnapshot snapshot = ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
         PoolScenario after = new PoolScenario(LeaseStateMachine.from(snapshot));
 
         after.at(11_000);

@@ -166,9 +166,9 @@ final class FailoverForecastTest {
         b.checksIn();
         cordon(b, 500_001);
         for (int i = 0; i < 40; i++) {
-            TestInstance unfit = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
-            unfit.checksIn();
-            cordon(unfit, 7_000L * (i + 1));
+            TestInstance unusable = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
+            unusable.checksIn();
+            cordon(unusable, 7_000L * (i + 1));
         }
 
         assertThat(explain().worstCaseMillis()).hasValue(500_001 + 33_000);
@@ -181,9 +181,9 @@ final class FailoverForecastTest {
         last.checksIn();
         cordon(last, 3_000_000);
         for (int i = 0; i < 300; i++) {
-            TestInstance unfit = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
-            unfit.checksIn();
-            cordon(unfit, 7_000L * (i + 1));
+            TestInstance unusable = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
+            unusable.checksIn();
+            cordon(unusable, 7_000L * (i + 1));
         }
 
         Explanation now = explain();

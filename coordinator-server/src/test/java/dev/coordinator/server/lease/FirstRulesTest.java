@@ -80,7 +80,7 @@ final class FirstRulesTest {
         }
         StateSnapshot last = machine.snapshot();
         Recovery recovery = new Recovery(last.newestWallMillis() + 1, 0, false, new Requester("ops", "restore"));
-        digest.update(bytes(((Recovery.Outcome.Recovered) recovery.recover(last)).snapshot()));
+        digest.update(bytes(((Recovery.RecoveryResult.Recovered) recovery.recover(last)).snapshot()));
         return HexFormat.of().formatHex(digest.digest());
     }
 

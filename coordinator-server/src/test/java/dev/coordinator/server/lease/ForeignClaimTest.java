@@ -168,8 +168,8 @@ final class ForeignClaimTest {
 
     private static PoolScenario recovered(PoolScenario before, long wallMillis) {
         Recovery recovery = new Recovery(wallMillis, 0, false, PoolScenario.OPERATOR);
-        Recovery.Outcome outcome = recovery.recover(before.machine.snapshot());
-        return new PoolScenario(LeaseStateMachine.from(((Recovery.Outcome.Recovered) outcome).snapshot()));
+        Recovery.RecoveryResult outcome = recovery.recover(before.machine.snapshot());
+        return new PoolScenario(LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot()));
     }
 
     private void grantedInAnotherPool(long epoch) {

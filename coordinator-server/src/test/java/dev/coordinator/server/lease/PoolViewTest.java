@@ -126,7 +126,8 @@ final class PoolViewTest {
     void recoveryIsInTheHistoryWithTheGrantThatItEnded() {
         Recovery recovery = new Recovery(1_800_000_000_000L, 0, false, PoolScenario.OPERATOR);
         story.switchesOverTo(b);
-        StateSnapshot snapshot = ((Recovery.Outcome.Recovered) recovery.recover(story.machine.snapshot())).snapshot();
+        StateSnapshot snapshot =
+                ((Recovery.RecoveryResult.Recovered) recovery.recover(story.machine.snapshot())).snapshot();
 
         List<Change> history =
                 LeaseStateMachine.from(snapshot).history(PoolScenario.POOL).orElseThrow();

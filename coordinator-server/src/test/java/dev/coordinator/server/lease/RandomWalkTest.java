@@ -84,9 +84,9 @@ final class RandomWalkTest {
         /** Loses the cluster and recovers it from its snapshot. */
         private void recover() {
             Recovery recovery = randomWalk.recovery(snapshot);
-            Recovery.Outcome outcome = recovery.recover(snapshot);
+            Recovery.RecoveryResult outcome = recovery.recover(snapshot);
             assertThat(recovery.recover(snapshot)).isEqualTo(outcome);
-            snapshot = ((Recovery.Outcome.Recovered) outcome).snapshot();
+            snapshot = ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
             machine = LeaseStateMachine.from(snapshot);
             busy = LeaseStateMachine.from(snapshot);
             twin = Optional.empty();

@@ -121,7 +121,7 @@ final class RecoveryTest {
         assertThat(violations(new Recovery(1_700_000_029_999L, 0, false, OPERATOR).recover(stored)))
                 .isEqualTo("wall_clock_ms");
         assertThat(new Recovery(1_700_000_030_000L, 0, false, OPERATOR).recover(stored))
-                .isInstanceOf(Recovery.Outcome.Recovered.class);
+                .isInstanceOf(Recovery.RecoveryResult.Recovered.class);
     }
 
     /**
@@ -163,7 +163,7 @@ final class RecoveryTest {
         assertThat(violations(new Recovery(WALL, LeaseEpoch.LIMIT - (1L << 32), false, OPERATOR).recover(stored)))
                 .isEqualTo("next_epoch");
         assertThat(new Recovery(WALL, LeaseEpoch.LIMIT - (1L << 32) - 1, false, OPERATOR).recover(stored))
-                .isInstanceOf(Recovery.Outcome.Recovered.class);
+                .isInstanceOf(Recovery.RecoveryResult.Recovered.class);
     }
 
     @Test
@@ -324,11 +324,14 @@ final class RecoveryTest {
         return story;
     }
 
-    private static StateSnapshot snapshot(Recovery.Outcome outcome) {
-        return ((Recovery.Outcome.Recovered) outcome).snapshot();
+    private static StateSnapshot snapshot(Recovery.RecoveryResult outcome) {
+        return ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
     }
 
-    private static String violations(Recovery.Outcome outcome) {
-        return ((Recovery.Outcome.Refused) outcome).violations().get(0).field();
+    private static String violations(Recovery.RecoveryResult outcome) {
+        return ((Recovery.RecoveryResult.Unrecoverable) outcome)
+                .violations()
+                .get(0)
+                .field();
     }
 }

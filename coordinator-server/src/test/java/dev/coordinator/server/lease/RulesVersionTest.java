@@ -68,8 +68,9 @@ final class RulesVersionTest {
                         .state())
                 .isEqualTo(snapshot);
         assertThat(LeaseStateMachine.from(snapshot).rules()).isEqualTo(version);
-        Recovery.Outcome recovered = new Recovery(1L << 41, 0, false, Requester.NONE).recover(snapshot);
-        assertThat(((Recovery.Outcome.Recovered) recovered).snapshot().rules()).isEqualTo(version);
+        Recovery.RecoveryResult recovered = new Recovery(1L << 41, 0, false, Requester.NONE).recover(snapshot);
+        assertThat(((Recovery.RecoveryResult.Recovered) recovered).snapshot().rules())
+                .isEqualTo(version);
     }
 
     /**

@@ -91,10 +91,10 @@ final class ScheduledSwitchoverTest {
     @Test
     void recoveryDropsTheSwitchoverAndRecordsIt() {
         schedule(Optional.of(b.id()), 60_000);
-        Recovery.Outcome outcome =
+        Recovery.RecoveryResult outcome =
                 new Recovery(WALL + 10, 0, false, PoolScenario.OPERATOR).recover(story.machine.snapshot());
         PoolScenario restored =
-                new PoolScenario(LeaseStateMachine.from(((Recovery.Outcome.Recovered) outcome).snapshot()));
+                new PoolScenario(LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot()));
 
         assertThat(restored.view().scheduledSwitchover()).isEmpty();
         assertThat(restored.machine.history(PoolScenario.POOL).orElseThrow())

@@ -76,10 +76,10 @@ final class StateStatisticsTest {
     @Test
     void poolsThatGrantNothingAreCountedSeparately() {
         a.checksIn().isPrimary(1);
-        Recovery.Outcome outcome =
+        Recovery.RecoveryResult outcome =
                 new Recovery(1_800_000_000_000L, 0, false, PoolScenario.OPERATOR).recover(machine.snapshot());
         StateStatistics recovered = new StateStatistics();
-        LeaseStateMachine.from(((Recovery.Outcome.Recovered) outcome).snapshot())
+        LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot())
                 .addStatistics(Optional.empty(), 10, recovered);
         assertThat(recovered.pools()).containsEntry(StateStatistics.PoolState.QUIET, 1);
 

@@ -14,7 +14,7 @@ import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
-import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.Reason;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LogStatus;
 import java.util.ArrayList;
@@ -53,10 +53,11 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void absentOrDifferentNodeIsNotAdded() {
-        assertRejected(add(three, 4), Reason.NOT_REACHED, "no node of this cluster responds at 10.0.0.4:7401");
+        assertRejected(
+                add(three, 4), MembershipRejection.NOT_REACHED, "no node of this cluster responds at 10.0.0.4:7401");
 
         three.listening = Optional.of(new NodeInfo(id(9), new StorageId(77), 0, false));
-        assertRejected(add(three, 4), Reason.OTHER_NODE_THERE, "10.0.0.4:7401 is n9, not n4");
+        assertRejected(add(three, 4), MembershipRejection.OTHER_NODE_THERE, "10.0.0.4:7401 is n9, not n4");
         assertThat(three.written).isEmpty();
     }
 
@@ -65,13 +66,13 @@ final class ClusterMembershipServiceTest {
         three.listening = Optional.of(new NodeInfo(id(2), new StorageId(77), 0, false));
         assertRejected(
                 outcome(callback -> membership(three).addNode(id(2), api(8), raft(8), ALICE, callback)),
-                Reason.KNOWN_NODE,
+                MembershipRejection.KNOWN_NODE,
                 "node n2 is already in the cluster");
 
         three.listening = Optional.of(new NodeInfo(id(4), new StorageId(77), 0, false));
         assertRejected(
                 outcome(callback -> membership(three).addNode(id(4), api(1), raft(4), ALICE, callback)),
-                Reason.BROKEN_RULE,
+                MembershipRejection.BROKEN_RULE,
                 "two nodes share the api address 10.0.0.1:7400");
     }
 
@@ -80,12 +81,12 @@ final class ClusterMembershipServiceTest {
         three.listening = Optional.of(new NodeInfo(id(4), new StorageId(77), 0, false));
         add(three, 4);
 
-        assertRejected(add(three, 5), Reason.OTHER_NODE_THERE, "");
+        assertRejected(add(three, 5), MembershipRejection.OTHER_NODE_THERE, "");
         three.listening = Optional.of(new NodeInfo(id(5), new StorageId(78), 0, false));
-        assertRejected(add(three, 5), Reason.CHANGE_UNDER_WAY, "node n4 is joining");
-        assertRejected(remove(three, 1), Reason.CHANGE_UNDER_WAY, "node n4 is joining");
+        assertRejected(add(three, 5), MembershipRejection.CHANGE_UNDER_WAY, "node n4 is joining");
+        assertRejected(remove(three, 1), MembershipRejection.CHANGE_UNDER_WAY, "node n4 is joining");
         assertThat(remove(three, 4)).isInstanceOf(MembershipResult.Accepted.class);
-        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::withState))
+        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::state))
                 .contains(MemberState.LEAVING);
     }
 
@@ -96,15 +97,15 @@ final class ClusterMembershipServiceTest {
         three.settled = false;
 
         assertThat(remove(three, 4)).isInstanceOf(MembershipResult.Accepted.class);
-        assertRejected(remove(three, 1), Reason.CHANGE_UNDER_WAY, "");
+        assertRejected(remove(three, 1), MembershipRejection.CHANGE_UNDER_WAY, "");
     }
 
     @Test
     void changeThatLeavesNoReachableQuorumIsRejected() {
         three.silent.add(id(3));
 
-        assertRejected(remove(three, 2), Reason.QUORUM_AT_RISK, "2 of 3 voters are reachable (not: n3)");
-        assertRejected(move(three, 2, 8), Reason.QUORUM_AT_RISK, "while node n2 moves");
+        assertRejected(remove(three, 2), MembershipRejection.QUORUM_AT_RISK, "2 of 3 voters are reachable (not: n3)");
+        assertRejected(move(three, 2, 8), MembershipRejection.QUORUM_AT_RISK, "while node n2 moves");
         assertThat(remove(three, 3)).isInstanceOf(MembershipResult.Accepted.class);
         assertThat(three.written).hasSize(1);
     }
@@ -124,12 +125,15 @@ final class ClusterMembershipServiceTest {
         FakeVoterConfiguration five = new FakeVoterConfiguration(5);
         five.silent.addAll(List.of(id(3), id(4), id(5)));
         five.listening = Optional.of(new NodeInfo(id(6), new StorageId(77), 0, false));
-        assertRejected(add(five, 6), Reason.QUORUM_AT_RISK, "too few for a cluster of 6");
+        assertRejected(add(five, 6), MembershipRejection.QUORUM_AT_RISK, "too few for a cluster of 6");
     }
 
     @Test
     void lastNodeCannotBeRemoved() {
-        assertRejected(remove(new FakeVoterConfiguration(1), 1), Reason.QUORUM_AT_RISK, "node n1 is the last one");
+        assertRejected(
+                remove(new FakeVoterConfiguration(1), 1),
+                MembershipRejection.QUORUM_AT_RISK,
+                "node n1 is the last one");
     }
 
     @Test
@@ -150,11 +154,11 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void unknownNodeIsReported() {
-        assertRejected(remove(three, 7), Reason.UNKNOWN_NODE, "no node of this cluster has the id n7");
-        assertRejected(move(three, 7, 8), Reason.UNKNOWN_NODE, "n7");
+        assertRejected(remove(three, 7), MembershipRejection.UNKNOWN_NODE, "no node of this cluster has the id n7");
+        assertRejected(move(three, 7, 8), MembershipRejection.UNKNOWN_NODE, "n7");
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(7)), callback)),
-                Reason.UNKNOWN_NODE,
+                MembershipRejection.UNKNOWN_NODE,
                 "no voter");
     }
 
@@ -190,7 +194,7 @@ final class ClusterMembershipServiceTest {
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(3)), callback)),
-                Reason.NOT_REACHED,
+                MembershipRejection.NOT_REACHED,
                 "node n3 is unreachable");
         assertThat(outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(2)), callback)))
                 .isInstanceOf(MembershipResult.Accepted.class);
@@ -220,20 +224,20 @@ final class ClusterMembershipServiceTest {
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
-                Reason.NOT_REACHED,
+                MembershipRejection.NOT_REACHED,
                 "no other voter can lead: n2 is being drained, n3 does not respond");
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(2)), callback)),
-                Reason.DRAINED,
+                MembershipRejection.DRAINED,
                 "node n2 is being drained");
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(3)), callback)),
-                Reason.NOT_REACHED,
+                MembershipRejection.NOT_REACHED,
                 "node n3 does not respond");
         assertRejected(
                 outcome(callback -> membership(new FakeVoterConfiguration(1))
                         .transferLeadership(id(1), Optional.empty(), callback)),
-                Reason.NOT_REACHED,
+                MembershipRejection.NOT_REACHED,
                 "no other voter can lead: none is reachable");
         assertThat(three.requests).noneMatch(operation -> operation.startsWith("hand over"));
     }
@@ -247,7 +251,7 @@ final class ClusterMembershipServiceTest {
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
-                Reason.NOT_REACHED,
+                MembershipRejection.NOT_REACHED,
                 "n3 does not respond");
     }
 
@@ -279,7 +283,7 @@ final class ClusterMembershipServiceTest {
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
 
         now[0] += 1_000_000_000L;
-        three.role = LogStatus.Role.FOLLOWER;
+        three.role = LogStatus.RaftRole.FOLLOWER;
         drainLeadershipTransfer.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
     }
@@ -292,20 +296,20 @@ final class ClusterMembershipServiceTest {
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
-                Reason.NOT_NOW,
+                MembershipRejection.NOT_NOW,
                 "try again when node n4 has caught up and votes, or remove that node");
         three.settled = true;
         introduce(2, false);
         three.obstacle = Optional.of("Changing the configuration");
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
-                Reason.NOT_NOW,
+                MembershipRejection.NOT_NOW,
                 "votes, or remove that node (Changing the configuration)");
     }
 
     @Test
     void nodeMayStopIfTheOthersAreAQuorum() {
-        three.role = LogStatus.Role.FOLLOWER;
+        three.role = LogStatus.RaftRole.FOLLOWER;
         introduce(2, false);
         introduce(3, false);
 
@@ -317,16 +321,19 @@ final class ClusterMembershipServiceTest {
         introduce(2, false);
         assertRejected(
                 checkSafeToStop(three),
-                Reason.QUORUM_AT_RISK,
+                MembershipRejection.QUORUM_AT_RISK,
                 "1 of 3 voters remain, which is no quorum; n3 does not respond");
 
         introduce(3, true);
-        assertRejected(checkSafeToStop(three), Reason.QUORUM_AT_RISK, "; n3 is being drained");
+        assertRejected(checkSafeToStop(three), MembershipRejection.QUORUM_AT_RISK, "; n3 is being drained");
 
         three.nodeInfos.put(raft(3), new NodeInfo(id(3), new StorageId(99), 0, false));
-        assertRejected(checkSafeToStop(three), Reason.QUORUM_AT_RISK, "; n3 was replaced by another node");
+        assertRejected(checkSafeToStop(three), MembershipRejection.QUORUM_AT_RISK, "; n3 was replaced by another node");
 
-        assertRejected(checkSafeToStop(new FakeVoterConfiguration(1)), Reason.QUORUM_AT_RISK, "0 of 1 voters remain");
+        assertRejected(
+                checkSafeToStop(new FakeVoterConfiguration(1)),
+                MembershipRejection.QUORUM_AT_RISK,
+                "0 of 1 voters remain");
     }
 
     @Test
@@ -347,10 +354,10 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void followerNamesTheLeader() {
-        three.role = LogStatus.Role.FOLLOWER;
+        three.role = LogStatus.RaftRole.FOLLOWER;
 
-        assertRejected(add(three, 4), Reason.NOT_LEADER, "");
-        assertRejected(remove(three, 1), Reason.NOT_LEADER, "");
+        assertRejected(add(three, 4), MembershipRejection.NOT_LEADER, "");
+        assertRejected(remove(three, 1), MembershipRejection.NOT_LEADER, "");
         assertThat(three.written).isEmpty();
     }
 
@@ -365,7 +372,7 @@ final class ClusterMembershipServiceTest {
     void nothingChangesBeforeTheFirstRosterIsReplicated() {
         three.rosterHolder.replicated(RosterHistory.of(Roster.NONE));
 
-        assertRejected(remove(three, 1), Reason.CHANGE_UNDER_WAY, "try again");
+        assertRejected(remove(three, 1), MembershipRejection.CHANGE_UNDER_WAY, "try again");
     }
 
     private static ClusterMembershipService membership(FakeVoterConfiguration electorate) {
@@ -392,7 +399,7 @@ final class ClusterMembershipServiceTest {
         return membershipResults.get(0);
     }
 
-    private static void assertRejected(MembershipResult membershipResult, Reason reason, String message) {
+    private static void assertRejected(MembershipResult membershipResult, MembershipRejection reason, String message) {
         assertThat(membershipResult).isInstanceOfSatisfying(MembershipResult.Rejected.class, rejected -> {
             assertThat(rejected.reason()).isEqualTo(reason);
             assertThat(rejected.message()).contains(message);

@@ -34,7 +34,7 @@ final class FakeVoterConfiguration implements VoterConfiguration {
     final List<String> requests = new ArrayList<>();
     final List<Roster> written = new ArrayList<>();
     final RosterHolder rosterHolder;
-    LogStatus.Role role = LogStatus.Role.LEADER;
+    LogStatus.RaftRole role = LogStatus.RaftRole.LEADER;
     boolean settled = true;
     final Map<HostPort, NodeInfo> nodeInfos = new HashMap<>();
     Optional<NodeInfo> listening = Optional.empty();

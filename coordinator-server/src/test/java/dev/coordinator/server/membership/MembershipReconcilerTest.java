@@ -51,7 +51,7 @@ final class MembershipReconcilerTest {
         tick(2);
 
         assertThat(three.voters).containsEntry(id(4), new StorageId(77));
-        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::withState))
+        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::state))
                 .contains(MemberState.MEMBER);
         assertThat(three.requests).containsOnlyOnce("add n4");
     }
@@ -64,7 +64,7 @@ final class MembershipReconcilerTest {
 
         tick(1);
 
-        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::withState))
+        assertThat(three.rosterHolder.replicated().member(id(4)).map(ClusterMember::state))
                 .contains(MemberState.MEMBER);
         assertThat(three.requests).doesNotContain("add n4");
     }
@@ -189,7 +189,7 @@ final class MembershipReconcilerTest {
         three.settled = false;
         tick(2);
         three.settled = true;
-        three.role = LogStatus.Role.FOLLOWER;
+        three.role = LogStatus.RaftRole.FOLLOWER;
         tick(2);
 
         assertThat(three.requests).doesNotContain("add n4");

@@ -21,7 +21,7 @@ import dev.coordinator.server.lease.StateStatistics;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
 import dev.coordinator.server.metrics.MetricsRegistry.NodeStatus;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
-import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.Verdict;
+import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +55,7 @@ final class Exported {
         metricsRegistry.storage().recordWrite(1);
         metricsRegistry.storage().recordSnapshot(1);
         metricsRegistry.storage().setLatestSnapshot(1, 1, 1);
-        metricsRegistry.access().authenticationFailed(AuthenticationFailure.Reason.NO_CREDENTIAL);
+        metricsRegistry.access().authenticationFailed(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
         metricsRegistry.access().permissionDenied(Permission.READ);
         metricsRegistry.access().fileChecked(true);
         metricsRegistry.access().recordLimitReached(Role.PRIMARY);
@@ -67,7 +67,7 @@ final class Exported {
         metricsRegistry
                 .webhooks()
                 .registerGauges(List.of("w"), () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true)));
-        metricsRegistry.webhooks().tried(new WebhookName("w"), Verdict.DELIVERED, 1);
+        metricsRegistry.webhooks().attemptEnded(new WebhookName("w"), AttemptOutcome.DELIVERED, 1);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),
                 () -> new NodeStatus(

@@ -69,7 +69,7 @@ final class MetricsRegistryTest {
                 ""
             })
     void everyClientReceivesText(String accept) {
-        MetricsRegistry.Page page = metricsRegistry.render(accept);
+        MetricsRegistry.MetricsPage page = metricsRegistry.render(accept);
 
         assertThat(page.type())
                 .startsWith(accept.contains("openmetrics") ? "application/openmetrics-text" : "text/plain");
@@ -219,8 +219,8 @@ final class MetricsRegistryTest {
 
     @Test
     void formatFollowsTheAcceptHeader() {
-        MetricsRegistry.Page plain = metricsRegistry.render("text/plain");
-        MetricsRegistry.Page open = metricsRegistry.render("application/openmetrics-text; version=1.0.0");
+        MetricsRegistry.MetricsPage plain = metricsRegistry.render("text/plain");
+        MetricsRegistry.MetricsPage open = metricsRegistry.render("application/openmetrics-text; version=1.0.0");
 
         assertThat(plain.type()).startsWith("text/plain; version=0.0.4");
         assertThat(plain.text()).contains("coordinator_build_info{version=\"1.2.3\"} 1", "jvm_threads_current");

@@ -34,8 +34,8 @@ final class AuditLogTest {
         assertThat(documented)
                 .contains("event=operation" + AuditLog.line(operation("maintenance of \"db1\"")))
                 .contains("event=denied"
-                        + AuditLog.line(new Audit.Entry(
-                                Audit.Kind.DENIED,
+                        + AuditLog.line(new Audit.AuditEntry(
+                                Audit.AuditKind.DENIED,
                                 "orders-1",
                                 "jwt",
                                 "10.0.0.7",
@@ -48,8 +48,8 @@ final class AuditLogTest {
                                 "PERMISSION_DENIED",
                                 "orders-1 may not check_in as \"orders-2\" in pool \"orders\"")))
                 .contains("event=unauthenticated"
-                        + AuditLog.line(new Audit.Entry(
-                                Audit.Kind.UNAUTHENTICATED,
+                        + AuditLog.line(new Audit.AuditEntry(
+                                Audit.AuditKind.UNAUTHENTICATED,
                                 "-",
                                 "-",
                                 "10.0.0.9",
@@ -105,9 +105,9 @@ final class AuditLogTest {
         return appender;
     }
 
-    private static Audit.Entry operation(String comment) {
-        return new Audit.Entry(
-                Audit.Kind.OPERATION,
+    private static Audit.AuditEntry operation(String comment) {
+        return new Audit.AuditEntry(
+                Audit.AuditKind.OPERATION,
                 "ops",
                 "token",
                 "10.0.0.5",

@@ -91,7 +91,7 @@ final class BackupIT {
                         "voter, THIS NODE");
         assertThat(run("--config", configuration)).isEqualTo(ServerExitStatus.DATA_REFUSED);
         assertThat(readOutput()).contains("is retired");
-        assertThat(BackupFile.read(file).backup().image().pools()).hasSize(POOLS);
+        assertThat(BackupFile.read(file).backup().snapshot().pools()).hasSize(POOLS);
         assertNothingIsGrantedUntilUnsafeNow(beginAlone(configuration, file));
     }
 

@@ -70,7 +70,8 @@ final class ConsoleSettingsTest {
 
     private GatewaySettings read(String... sets) throws Exception {
         Path file = Files.writeString(folder.resolve("coordinator.yaml"), MIN);
-        return ConfigurationMapper.edge(ConfigurationLoader.load(file, Map.of(), List.of(sets)), Optional.empty())
+        return ConfigurationMapper.apiServerConfig(
+                        ConfigurationLoader.load(file, Map.of(), List.of(sets)), Optional.empty())
                 .http()
                 .orElseThrow();
     }

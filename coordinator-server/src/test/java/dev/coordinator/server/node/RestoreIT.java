@@ -46,10 +46,10 @@ final class RestoreIT {
         Path file = folder.resolve("state.backup");
         saveUnderLoad(old, file);
         Backup backup = BackupFile.read(file).backup();
-        holdsSomethingOfEveryKind(backup.image());
+        holdsSomethingOfEveryKind(backup.snapshot());
         long index = backup.metadata().logIndex();
         stopAt(old, index);
-        assertThat(replayed("old", index)).allSatisfy(image -> same(backup.image(), image));
+        assertThat(replayed("old", index)).allSatisfy(image -> same(backup.snapshot(), image));
 
         String clusterId = CommandRun.newClusterId(file);
         ThreeNodes fresh = ThreeNodes.restored(Files.createDirectory(folder.resolve("new")), clusterId, file);
@@ -59,7 +59,7 @@ final class RestoreIT {
 
         long drawn = Long.parseLong(clusterId.split("-", -1)[1]);
         List<StateSnapshot> begun = replayed("new", index);
-        assertThat(begun).allSatisfy(image -> RecoveryComparison.check(backup.image(), image, drawn));
+        assertThat(begun).allSatisfy(image -> RecoveryComparison.check(backup.snapshot(), image, drawn));
         assertThat(running)
                 .allSatisfy(image -> assertThat(
                                 RecordDifferences.between(begun.get(0), image).keySet())
@@ -109,7 +109,7 @@ final class RestoreIT {
             Backups.saveStale(cluster.channel(node), file);
             Backup backup = BackupFile.read(file).backup();
             assertThat(backup.metadata().logIndex()).isGreaterThan(index);
-            images.add(backup.image());
+            images.add(backup.snapshot());
         }
         return images;
     }

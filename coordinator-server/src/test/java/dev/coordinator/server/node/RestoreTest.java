@@ -126,8 +126,8 @@ final class RestoreTest {
     private static LoadedBackup stored(String fingerprint, long newestWall) {
         LeaseStateMachine machine = new LeaseStateMachine();
         machine.apply(new EntryTimestamp(new ClusterTime(1_000), newestWall), List.of(), change -> {});
-        BackupMetadata backupMetadata =
-                new BackupMetadata("c1", new NodeId("n1"), BackupMetadata.Source.QUORUM, 42, 3, newestWall, "1.2.3");
+        BackupMetadata backupMetadata = new BackupMetadata(
+                "c1", new NodeId("n1"), BackupMetadata.BackupOrigin.QUORUM, 42, 3, newestWall, "1.2.3");
         return new LoadedBackup(new Backup(backupMetadata, machine.snapshot()), fingerprint);
     }
 }

@@ -98,8 +98,9 @@ final class OutboxTest {
         EventId lastDropped = new EventId(3, 1);
         DeliveryProgress pager = outbox.progress(PAGER).orElseThrow();
         assertThat(pager).isEqualTo(new DeliveryProgress(lastDropped.next(), lastDropped, EventId.NONE));
-        assertThat(pager.owesMissedNotice()).isTrue();
-        assertThat(outbox.progress(LEDGER).orElseThrow().owesMissedNotice()).isFalse();
+        assertThat(pager.isMissedNoticePending()).isTrue();
+        assertThat(outbox.progress(LEDGER).orElseThrow().isMissedNoticePending())
+                .isFalse();
         assertThat(outbox.snapshot().events()).hasSize(Outbox.MAX_EVENTS);
         assertThat(ids(EventId.NONE)).first().isEqualTo(lastDropped.next());
     }

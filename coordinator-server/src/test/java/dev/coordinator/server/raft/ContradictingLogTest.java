@@ -16,7 +16,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
-import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Reason;
+import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotChecksum;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
@@ -66,7 +66,7 @@ final class ContradictingLogTest {
             group.stop(A);
             assertThatExceptionOfType(DataDirectoryException.class)
                     .isThrownBy(() -> start(group, A))
-                    .matches(refused -> refused.reason() == Reason.RETIRED)
+                    .matches(refused -> refused.reason() == DirectoryProblem.RETIRED)
                     .withMessageContaining("other log entries than the majority");
             group.appendMany("last", 3);
         }

@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
-import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Reason;
+import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,16 +42,16 @@ final class DamagedFilesTest {
 
             for (int bit = 0; bit < 8 * whole.length; bit++) {
                 Files.write(file, flipped(whole, bit));
-                assertThat(rejection(group)).as("bit %d", bit).isEqualTo(Reason.DAMAGED);
+                assertThat(rejection(group)).as("bit %d", bit).isEqualTo(DirectoryProblem.DAMAGED);
             }
             for (int length = 0; length < whole.length; length++) {
                 Files.write(file, Arrays.copyOf(whole, length));
-                assertThat(rejection(group)).as("%d bytes", length).isEqualTo(Reason.DAMAGED);
+                assertThat(rejection(group)).as("%d bytes", length).isEqualTo(DirectoryProblem.DAMAGED);
             }
         }
     }
 
-    private static Reason rejection(TestGroup group) throws IOException {
+    private static DirectoryProblem rejection(TestGroup group) throws IOException {
         try (OfflineLogReader log = OfflineLogReader.open(group.settings(NODE))) {
             throw new AssertionError("opened folder " + log.folder());
         } catch (DataDirectoryException refused) {

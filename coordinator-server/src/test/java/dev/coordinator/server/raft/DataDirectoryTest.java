@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
-import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Reason;
+import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,14 +43,14 @@ final class DataDirectoryTest {
     void emptyFolderIsRejectedAndLeftEmpty() throws IOException {
         Files.createDirectories(root);
 
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.EMPTY, "Replace a node");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "Replace a node");
 
         assertThat(root).isEmptyDirectory();
     }
 
     @Test
     void missingFolderIsRejectedAndNotCreated() {
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.EMPTY, "bootstrap");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "bootstrap");
 
         assertThat(root).doesNotExist();
     }
@@ -59,8 +59,9 @@ final class DataDirectoryTest {
     void folderOfAnotherNodeOrClusterIsRejected() throws IOException {
         DataDirectory.bootstrap(root, "c1", NODE);
 
-        assertRejected(() -> DataDirectory.open(root, "c2", NODE), Reason.FOREIGN, "node n1 of cluster c1");
-        assertRejected(() -> DataDirectory.open(root, "c1", new NodeId("n2")), Reason.FOREIGN, "not to node n2");
+        assertRejected(() -> DataDirectory.open(root, "c2", NODE), DirectoryProblem.FOREIGN, "node n1 of cluster c1");
+        assertRejected(
+                () -> DataDirectory.open(root, "c1", new NodeId("n2")), DirectoryProblem.FOREIGN, "not to node n2");
     }
 
     @Test
@@ -70,7 +71,7 @@ final class DataDirectoryTest {
                 root.resolve("identity"),
                 new DirectoryIdentity(DirectoryIdentity.FORMAT + 1, "c1", NODE, StorageId.FIRST).toBytes());
 
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.NEWER_FORMAT, "format 2");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.NEWER_FORMAT, "format 2");
     }
 
     @Test
@@ -82,7 +83,7 @@ final class DataDirectoryTest {
             byte[] flipped = whole.clone();
             flipped[i] ^= 1;
             Files.write(root.resolve("identity"), flipped);
-            assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.DAMAGED, "damaged");
+            assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.DAMAGED, "damaged");
         }
     }
 
@@ -92,7 +93,7 @@ final class DataDirectoryTest {
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.log().getParent()).isEqualTo(root);
 
-            assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.IN_USE, "another process");
+            assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.IN_USE, "another process");
         }
     }
 
@@ -100,7 +101,7 @@ final class DataDirectoryTest {
     void bootstrapRejectsAFolderThatIsNotEmpty() throws IOException {
         DataDirectory.bootstrap(root, "c1", NODE);
 
-        assertRejected(() -> DataDirectory.bootstrap(root, "c1", NODE), Reason.NOT_EMPTY, "identity");
+        assertRejected(() -> DataDirectory.bootstrap(root, "c1", NODE), DirectoryProblem.NOT_EMPTY, "identity");
     }
 
     @Test
@@ -119,7 +120,7 @@ final class DataDirectoryTest {
             held.markStarted();
         }
 
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.DAMAGED, "its log is missing");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.DAMAGED, "its log is missing");
     }
 
     @Test
@@ -129,7 +130,8 @@ final class DataDirectoryTest {
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.folder()).isEqualTo(new StorageId(4711));
         }
-        assertRejected(() -> DataDirectory.join(root, "c1", NODE, new StorageId(2)), Reason.NOT_EMPTY, "identity");
+        assertRejected(
+                () -> DataDirectory.join(root, "c1", NODE, new StorageId(2)), DirectoryProblem.NOT_EMPTY, "identity");
     }
 
     @Test
@@ -145,7 +147,7 @@ final class DataDirectoryTest {
     void logWithoutAnIdentityIsRejected() throws IOException {
         Files.createDirectories(root.resolve("log"));
 
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.DAMAGED, "no identity file");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.DAMAGED, "no identity file");
     }
 
     @Test
@@ -155,7 +157,7 @@ final class DataDirectoryTest {
             held.retire("its state went on in c2");
         }
 
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.RETIRED, "its state went on in c2");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.RETIRED, "its state went on in c2");
 
         DataDirectory.openOffline(root, "c1", NODE).close();
         Files.delete(root.resolve("retired"));
@@ -170,7 +172,7 @@ final class DataDirectoryTest {
                     throw new IOException("disk full");
                 }))
                 .withMessage("disk full");
-        assertRejected(() -> DataDirectory.open(root, "c1", NODE), Reason.EMPTY, "there is no data");
+        assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "there is no data");
 
         DataDirectory.bootstrap(root, "c1", NODE, snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
 
@@ -180,7 +182,7 @@ final class DataDirectoryTest {
         }
     }
 
-    private static void assertRejected(ThrowingCallable attempt, Reason reason, String message) {
+    private static void assertRejected(ThrowingCallable attempt, DirectoryProblem reason, String message) {
         assertThatExceptionOfType(DataDirectoryException.class)
                 .isThrownBy(attempt)
                 .withMessageContaining(message)

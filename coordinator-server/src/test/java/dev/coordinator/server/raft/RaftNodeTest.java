@@ -64,8 +64,8 @@ final class RaftNodeTest {
             await().atMost(TestGroup.TIMEOUT).untilAsserted(() -> {
                 LogStatus leads = group.node(leader).status();
                 LogStatus follows = group.node(follower).status();
-                assertThat(leads.role()).isEqualTo(LogStatus.Role.LEADER);
-                assertThat(follows.role()).isEqualTo(LogStatus.Role.FOLLOWER);
+                assertThat(leads.role()).isEqualTo(LogStatus.RaftRole.LEADER);
+                assertThat(follows.role()).isEqualTo(LogStatus.RaftRole.FOLLOWER);
                 assertThat(follows.leader()).contains(leader);
                 assertThat(follows.term())
                         .isEqualTo(leads.term())
@@ -143,7 +143,7 @@ final class RaftNodeTest {
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> {
                         others.forEach(RaftNode::tick);
-                        return others.stream().anyMatch(node -> node.status().role() == LogStatus.Role.LEADER);
+                        return others.stream().anyMatch(node -> node.status().role() == LogStatus.RaftRole.LEADER);
                     });
         }
     }
@@ -273,7 +273,7 @@ final class RaftNodeTest {
             assertThat(after.outcome()).isIn("OUTCOME_UNKNOWN", "NOT_LEADER");
             group.awaitEverywhere(entries);
             assertThat(stoppedByPoison(group, leader)).isTrue();
-            assertThat(group.node(leader).status().role()).isEqualTo(LogStatus.Role.FAILED);
+            assertThat(group.node(leader).status().role()).isEqualTo(LogStatus.RaftRole.FAILED);
         }
     }
 

@@ -187,7 +187,7 @@ final class CommandPipelineTest {
     @Test
     void newLeaderRejectsCommandsUntilItHasAppliedItsLog() {
         PipelineFixture pipelineFixture = PipelineFixture.following();
-        pipelineFixture.log.is(LogStatus.Role.LEADER);
+        pipelineFixture.log.is(LogStatus.RaftRole.LEADER);
 
         RecordingCompletion recordingCompletion = pipelineFixture.barrier();
         pipelineFixture.callbackExecutor.drain();
@@ -201,7 +201,7 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
 
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
         pipelineFixture.callbackExecutor.drain();
 
@@ -230,7 +230,7 @@ final class CommandPipelineTest {
     void newLeadershipIsNotDelayedByBatchesOfTheLast() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
 
         pipelineFixture.replica.leadershipGained(new Term(2));
@@ -246,7 +246,7 @@ final class CommandPipelineTest {
     void timeAdvancesAfterLeadershipIsResumedInTheSameTerm() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
 
         pipelineFixture.replica.leadershipGained(new Term(1));
@@ -266,7 +266,7 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.clock.advanceMillis(900);
         pipelineFixture.barrier();
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
         pipelineFixture.replica.leadershipGained(new Term(1));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
@@ -334,7 +334,7 @@ final class CommandPipelineTest {
     void resumedLeadershipIsNotDelayedByABatchThatFailedInTheSameTerm() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
 
         pipelineFixture.replica.leadershipGained(new Term(1));

@@ -118,7 +118,7 @@ final class CompletionsTest {
         pipelineFixture.fillWindow();
         pipelineFixture.submit(new Command.Barrier(), throwing());
         RecordingCompletion next = pipelineFixture.barrier();
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
 
         pipelineFixture.replica.leadershipLost();
         pipelineFixture.callbackExecutor.drain();
@@ -211,7 +211,7 @@ final class CompletionsTest {
                 pipelineFixture.replica.leadershipLost();
             } else if (random.nextBoolean()) {
                 leads = true;
-                pipelineFixture.log.is(LogStatus.Role.LEADER);
+                pipelineFixture.log.is(LogStatus.RaftRole.LEADER);
                 pipelineFixture.replica.leadershipGained(new Term(term));
             } else {
                 follow(random.nextBoolean());
@@ -222,7 +222,7 @@ final class CompletionsTest {
             if (known) {
                 pipelineFixture.log.follows("n" + random.nextInt(2), term);
             } else {
-                pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+                pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
             }
         }
 
@@ -254,7 +254,7 @@ final class CompletionsTest {
         }
 
         void settle() {
-            pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+            pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
             pipelineFixture.replica.leadershipLost();
             while (pipelineFixture.log.waiting()
                             + pipelineFixture.peers.sent.size()

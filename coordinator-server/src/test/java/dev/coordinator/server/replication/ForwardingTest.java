@@ -129,7 +129,7 @@ final class ForwardingTest {
         PeerTransport.PeerCallback late = pipelineFixture.peers.sent.remove().reply;
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
         assertThat(recordingCompletion.calls).as("while no leader is known").isEmpty();
@@ -278,7 +278,7 @@ final class ForwardingTest {
     void waitingCommandsFailWhenThereIsNoLeader() {
         List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
 
-        pipelineFixture.log.is(LogStatus.Role.CANDIDATE);
+        pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 

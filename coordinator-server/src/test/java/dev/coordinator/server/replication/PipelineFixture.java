@@ -67,7 +67,7 @@ final class PipelineFixture implements ChangeListener {
     static PipelineFixture leading(AdmissionPolicy admissionPolicy) {
         PipelineFixture pipelineFixture = new PipelineFixture(admissionPolicy);
         pipelineFixture.commandPipeline.connect(pipelineFixture.log, pipelineFixture.peers, pipelineFixture);
-        pipelineFixture.log.is(LogStatus.Role.LEADER);
+        pipelineFixture.log.is(LogStatus.RaftRole.LEADER);
         pipelineFixture.replica.leadershipGained(new Term(1));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
         return pipelineFixture;

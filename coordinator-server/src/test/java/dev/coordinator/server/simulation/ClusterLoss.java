@@ -126,11 +126,11 @@ final class ClusterLoss {
         List<Violation> why = List.of();
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             Recovery recovery = new Recovery(kept.simulatedNode.wallMillis(), 0, unsafe, OperatorAction.WHO);
-            Recovery.Outcome outcome = recovery.recover(kept.state);
-            if (outcome instanceof Recovery.Outcome.Recovered recovered) {
+            Recovery.RecoveryResult outcome = recovery.recover(kept.state);
+            if (outcome instanceof Recovery.RecoveryResult.Recovered recovered) {
                 return ReferenceLog.bytes(recovered.snapshot());
             }
-            why = ((Recovery.Outcome.Refused) outcome).violations();
+            why = ((Recovery.RecoveryResult.Unrecoverable) outcome).violations();
             simulationContext.coverageReport().saw(CoverageItem.RECOVERIES_REFUSED);
             kept.simulatedNode.setWallClockAtLeast(kept.state.newestWallMillis());
             pass(2_000);

@@ -71,9 +71,9 @@ final class SimulatedRaft implements ReplicatedLog {
 
     @Override
     public LogStatus status() {
-        LogStatus.Role role = isLeader ? LogStatus.Role.LEADER : LogStatus.Role.CANDIDATE;
+        LogStatus.RaftRole role = isLeader ? LogStatus.RaftRole.LEADER : LogStatus.RaftRole.CANDIDATE;
         if (!isLeader && leader.isPresent()) {
-            role = LogStatus.Role.FOLLOWER;
+            role = LogStatus.RaftRole.FOLLOWER;
         }
         return new LogStatus(role, disk.term(), leader.map(SimulatedNode::id), applied, committed, disk.last());
     }

@@ -45,7 +45,7 @@ final class ScriptedWatcher implements Watcher {
         if (message instanceof WatchMessage.Changed changed) {
             return changed.logIndex() + " " + changed.change().pool();
         }
-        if (message instanceof WatchMessage.Present present) {
+        if (message instanceof WatchMessage.CurrentState present) {
             return present.pool().name().value();
         }
         return message instanceof WatchMessage.Synced ? "synced" : "resync";

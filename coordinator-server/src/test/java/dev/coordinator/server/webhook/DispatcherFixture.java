@@ -19,8 +19,8 @@ import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookClient;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
+import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.DeadLetter;
-import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.Verdict;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
 import java.net.URI;
 import java.nio.file.Path;
@@ -209,7 +209,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     }
 
     @Override
-    public void tried(WebhookName webhook, Verdict verdict, long took) {
+    public void attemptEnded(WebhookName webhook, AttemptOutcome verdict, long took) {
         metered.add("tried " + verdict);
     }
 

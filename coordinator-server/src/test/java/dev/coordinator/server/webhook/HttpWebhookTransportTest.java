@@ -9,7 +9,7 @@ import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
-import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.Verdict;
+import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -67,7 +67,7 @@ final class HttpWebhookTransportTest {
         try (Receiver receiver = Receiver.answering(204)) {
             DeliveryResult deliveryResult = send(sender(receiver.url(), secret("new", NEW), secret("old", OLD)));
 
-            assertThat(deliveryResult.verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(deliveryResult.verdict()).isEqualTo(AttemptOutcome.DELIVERED);
             Receiver.Request request = receiver.requests().get(0);
             String signed = "c1-pager-7-0.1700000000." + DELIVERY.body();
             assertThat(request.method()).isEqualTo("POST");
@@ -121,11 +121,11 @@ final class HttpWebhookTransportTest {
 
     @Test
     void verdictFollowsTheHttpStatus() {
-        assertThat(List.of(200, 202, 204, 299)).allMatch(status -> verdict(status) == Verdict.DELIVERED);
-        assertThat(List.of(400, 413, 415, 422)).allMatch(status -> verdict(status) == Verdict.REFUSED);
-        assertThat(verdict(410)).isEqualTo(Verdict.GONE);
+        assertThat(List.of(200, 202, 204, 299)).allMatch(status -> verdict(status) == AttemptOutcome.DELIVERED);
+        assertThat(List.of(400, 413, 415, 422)).allMatch(status -> verdict(status) == AttemptOutcome.REFUSED);
+        assertThat(verdict(410)).isEqualTo(AttemptOutcome.GONE);
         assertThat(List.of(100, 199, 300, 301, 302, 307, 401, 403, 404, 408, 409, 429, 500, 502, 503, 504))
-                .allMatch(status -> verdict(status) == Verdict.FAILED);
+                .allMatch(status -> verdict(status) == AttemptOutcome.FAILED);
     }
 
     @Test
@@ -136,7 +136,7 @@ final class HttpWebhookTransportTest {
                             .add("Location", elsewhere.url().toString());
                     exchange.sendResponseHeaders(307, -1);
                 })) {
-            assertThat(send(sender(receiver.url(), secret("s", NEW))).verdict()).isEqualTo(Verdict.FAILED);
+            assertThat(send(sender(receiver.url(), secret("s", NEW))).verdict()).isEqualTo(AttemptOutcome.FAILED);
 
             assertThat(elsewhere.requests()).isEmpty();
         }
@@ -159,7 +159,7 @@ final class HttpWebhookTransportTest {
                 exchange.getResponseBody().write(much);
             }
         })) {
-            assertThat(send(sender(receiver.url(), secret("s", NEW))).verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(send(sender(receiver.url(), secret("s", NEW))).verdict()).isEqualTo(AttemptOutcome.DELIVERED);
         }
     }
 
@@ -213,7 +213,7 @@ final class HttpWebhookTransportTest {
         Path other = new TestAuthority("wrong").writeTo(folder, "wrong.crt");
         right.node("hooks").writeTo(folder, "hooks");
         try (Receiver receiver = Receiver.withTls(serving(folder.resolve("hooks.crt"), folder.resolve("hooks.key")))) {
-            assertThat(send(trusting(receiver.url(), ca)).verdict()).isEqualTo(Verdict.DELIVERED);
+            assertThat(send(trusting(receiver.url(), ca)).verdict()).isEqualTo(AttemptOutcome.DELIVERED);
             assertThat(send(trusting(receiver.url(), other)).why()).startsWith("TLS failed");
             assertThat(receiver.requests()).hasSize(1);
         }
@@ -256,7 +256,7 @@ final class HttpWebhookTransportTest {
         }
     }
 
-    private static Verdict verdict(int status) {
+    private static AttemptOutcome verdict(int status) {
         return DeliveryResult.ofStatus(status, Duration.ZERO).verdict();
     }
 

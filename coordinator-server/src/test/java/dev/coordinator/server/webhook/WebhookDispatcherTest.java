@@ -174,7 +174,7 @@ final class WebhookDispatcherTest {
         dispatcherFixture.advance(LONG);
         dispatcherFixture.respond("missed@2-0", 200);
 
-        assertThat(dispatcherFixture.webhookDispatcher.progress().owesMissedNotice())
+        assertThat(dispatcherFixture.webhookDispatcher.progress().isMissedNoticePending())
                 .isFalse();
         assertThat(dispatcherFixture.open()).isEmpty();
     }

@@ -4,11 +4,13 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.lease.StateSnapshot;
 
 /** State of a cluster after one log entry, with its metadata. */
-public record Backup(BackupMetadata metadata, StateSnapshot image) {
+public record Backup(BackupMetadata metadata, StateSnapshot snapshot) {
 
     /** Number of instances in all pools. */
     public long instances() {
-        return image.pools().stream().mapToLong(pool -> pool.instances().size()).sum();
+        return snapshot.pools().stream()
+                .mapToLong(pool -> pool.instances().size())
+                .sum();
     }
 
     /**
@@ -21,7 +23,13 @@ public record Backup(BackupMetadata metadata, StateSnapshot image) {
      * @param version of the software that made it
      */
     public record BackupMetadata(
-            String clusterId, NodeId node, Source source, long logIndex, long term, long savedMillis, String version) {
+            String clusterId,
+            NodeId node,
+            BackupOrigin source,
+            long logIndex,
+            long term,
+            long savedMillis,
+            String version) {
 
         public BackupMetadata {
             if (logIndex < 1) {
@@ -30,7 +38,7 @@ public record Backup(BackupMetadata metadata, StateSnapshot image) {
         }
 
         /** How the backup was made. */
-        public enum Source {
+        public enum BackupOrigin {
             /** Linearizable read: it contains every decision that was sent to a client before. */
             QUORUM,
             /** Read of the state that one running node had applied. */

@@ -119,11 +119,11 @@ public final class BackupFile {
 
         LoadedBackup read() throws IOException {
             BackupHeader header = header();
-            StateSnapshot image = image();
+            StateSnapshot snapshot = snapshot();
             if (in.read() >= 0) {
                 throw new BackupException(name + " has data after its end; it is damaged");
             }
-            Backup backup = new Backup(origin(header), image);
+            Backup backup = new Backup(origin(header), snapshot);
             if (!BackupRecordWriter.header(backup).equals(header)) {
                 throw new BackupException(name + " is inconsistent: its header does not match its state");
             }
@@ -147,9 +147,9 @@ public final class BackupFile {
             return first.getHeader();
         }
 
-        private StateSnapshot image() throws IOException {
+        private StateSnapshot snapshot() throws IOException {
             try {
-                return SnapshotCodec.read(new State()).state();
+                return SnapshotCodec.read(new StateInputStream()).state();
             } catch (DecodingException unreadable) {
                 throw new BackupException(
                         "the state in " + name + " can't be read by this release: " + unreadable.getMessage(),
@@ -172,11 +172,11 @@ public final class BackupFile {
             }
         }
 
-        private static BackupMetadata.Source source(BackupHeader header) {
+        private static BackupMetadata.BackupOrigin source(BackupHeader header) {
             return switch (header.getSource()) {
-                case BACKUP_SOURCE_QUORUM -> BackupMetadata.Source.QUORUM;
-                case BACKUP_SOURCE_NODE -> BackupMetadata.Source.NODE;
-                case BACKUP_SOURCE_SURVIVOR -> BackupMetadata.Source.SURVIVOR;
+                case BACKUP_SOURCE_QUORUM -> BackupMetadata.BackupOrigin.QUORUM;
+                case BACKUP_SOURCE_NODE -> BackupMetadata.BackupOrigin.NODE;
+                case BACKUP_SOURCE_SURVIVOR -> BackupMetadata.BackupOrigin.SURVIVOR;
                 case BACKUP_SOURCE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("source " + header.getSourceValue());
             };
@@ -226,7 +226,7 @@ public final class BackupFile {
         }
 
         /** Stream over the data of all parts; ends when the end record was verified. */
-        private final class State extends InputStream {
+        private final class StateInputStream extends InputStream {
 
             private byte[] part = {};
             private int used;
@@ -282,7 +282,7 @@ public final class BackupFile {
         private static final int MARK_DIGITS = 16;
 
         /**
-         * Returns a confirmation code of 16 hexadecimal digits. Another file, or other {@code words}, yields the same
+         * Returns a confirmation code of 16 hexadecimal digits. Another file, or other {@code arguments}, yields the same
          * code only with a probability of 2^-64.
          */
         public String confirmationCode(String arguments) {

@@ -41,7 +41,7 @@ public final class BackupRecordWriter {
         sink.accept(BackupRecord.newBuilder().setHeader(header(backup)).build(), 0);
         Parts parts = new Parts(sink);
         OutputStream whole = new BufferedOutputStream(parts, MAX_PART_BYTES);
-        SnapshotCodec.write(backup.image(), whole, pools -> parts.poolsWritten = pools);
+        SnapshotCodec.write(backup.snapshot(), whole, pools -> parts.poolsWritten = pools);
         whole.flush();
         sink.accept(BackupRecord.newBuilder().setEnd(parts.end()).build(), parts.poolsWritten);
     }
@@ -55,19 +55,19 @@ public final class BackupRecordWriter {
                 .setSource(toProto(backupMetadata.source()))
                 .setLogIndex(backupMetadata.logIndex())
                 .setTerm(backupMetadata.term())
-                .setClusterTimeMs(backup.image().time().millis())
+                .setClusterTimeMs(backup.snapshot().time().millis())
                 .setSavedTime(timestamp(backupMetadata.savedMillis()))
-                .setPools(backup.image().pools().size())
+                .setPools(backup.snapshot().pools().size())
                 .setInstances(backup.instances())
-                .setHighestEpoch(backup.image().lastEpoch())
+                .setHighestEpoch(backup.snapshot().lastEpoch())
                 .setVersion(backupMetadata.version());
-        if (backup.image().newestWallMillis() > 0) {
-            header.setNewestTime(timestamp(backup.image().newestWallMillis()));
+        if (backup.snapshot().newestWallMillis() > 0) {
+            header.setNewestTime(timestamp(backup.snapshot().newestWallMillis()));
         }
         return header.build();
     }
 
-    private static BackupSource toProto(BackupMetadata.Source source) {
+    private static BackupSource toProto(BackupMetadata.BackupOrigin source) {
         return switch (source) {
             case QUORUM -> BackupSource.BACKUP_SOURCE_QUORUM;
             case NODE -> BackupSource.BACKUP_SOURCE_NODE;

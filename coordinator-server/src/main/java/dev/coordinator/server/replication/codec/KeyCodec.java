@@ -16,14 +16,14 @@ final class KeyCodec {
 
     private KeyCodec() {}
 
-    static void encode(KeyUpdate news, Entry.Builder out) {
+    static void encode(KeyUpdate update, Entry.Builder out) {
         dev.coordinator.journal.v1.KeyNews.Builder keys = out.getKeysBuilder();
-        if (news instanceof KeyUpdate.Proposed proposed) {
+        if (update instanceof KeyUpdate.Proposed proposed) {
             keys.setOffered(encode(proposed.key()));
-        } else if (news instanceof KeyUpdate.Rotation rotation) {
+        } else if (update instanceof KeyUpdate.Rotation rotation) {
             keys.getRotationBuilder().setRevoke(rotation.revoke());
         } else {
-            throw new IllegalStateException("unknown case: " + news);
+            throw new IllegalStateException("unknown case: " + update);
         }
     }
 

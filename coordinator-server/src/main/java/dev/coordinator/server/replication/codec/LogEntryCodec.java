@@ -24,7 +24,7 @@ public final class LogEntryCodec {
                 .addAllRuns(CommandCodec.encode(logEntry.commands()));
         logEntry.roster().ifPresent(next -> RosterCodec.encode(next, entry));
         OutboxCodec.encode(logEntry.deliveryProgressUpdate(), entry);
-        logEntry.keys().ifPresent(news -> KeyCodec.encode(news, entry));
+        logEntry.keys().ifPresent(update -> KeyCodec.encode(update, entry));
         return entry.build().toByteArray();
     }
 

@@ -71,7 +71,7 @@ final class OperatorActionCodec {
         return out.build();
     }
 
-    static ScheduledSwitchover appointment(dev.coordinator.journal.v1.Appointment in) {
+    static ScheduledSwitchover scheduledSwitchover(dev.coordinator.journal.v1.Appointment in) {
         return new ScheduledSwitchover(
                 CodecSupport.optional(in.getTo(), InstanceId::of),
                 new ClusterTime(in.getDueMs()),

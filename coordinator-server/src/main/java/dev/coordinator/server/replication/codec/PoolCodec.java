@@ -51,7 +51,7 @@ final class PoolCodec {
                 new ClusterTime(in.getPrimarySeenMs()),
                 in.hasPause() ? Optional.of(OperatorActionCodec.suspension(in.getPause())) : Optional.empty(),
                 in.hasAppointment()
-                        ? Optional.of(OperatorActionCodec.appointment(in.getAppointment()))
+                        ? Optional.of(OperatorActionCodec.scheduledSwitchover(in.getAppointment()))
                         : Optional.empty(),
                 new ClusterTime(in.getFailbackNotBeforeMs()),
                 CodecSupport.decodeList(in.getAlarmsList(), InstanceCodec::decode),

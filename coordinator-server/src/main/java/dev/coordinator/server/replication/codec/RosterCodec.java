@@ -99,7 +99,7 @@ final class RosterCodec {
                 .setFolder(clusterMember.storageId().number())
                 .setApi(encode(clusterMember.api()))
                 .setRaft(encode(clusterMember.raft()))
-                .setStanding(CodecSupport.ordinal(clusterMember.withState()))
+                .setStanding(CodecSupport.ordinal(clusterMember.state()))
                 .build();
     }
 

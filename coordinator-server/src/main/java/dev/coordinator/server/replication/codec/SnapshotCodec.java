@@ -108,20 +108,20 @@ public final class SnapshotCodec {
     }
 
     private static ImageHeader header(ReplicaSnapshot whole, int pools) {
-        StateSnapshot image = whole.state();
+        StateSnapshot snapshot = whole.state();
         ImageHeader.Builder header = ImageHeader.newBuilder()
                 .setFormat(LogEntryCodec.FORMAT)
-                .setTimeMs(image.time().millis())
-                .setLastEpoch(image.lastEpoch())
-                .setLastHandle(image.lastHandle())
-                .setLastNonce(image.lastNonce())
+                .setTimeMs(snapshot.time().millis())
+                .setLastEpoch(snapshot.lastEpoch())
+                .setLastHandle(snapshot.lastHandle())
+                .setLastNonce(snapshot.lastNonce())
                 .setPools(pools)
-                .setNewestWallMs(image.newestWallMillis())
-                .setQuietUntilMs(image.quietUntil().millis());
-        if (image.rules() != RulesVersion.V1) {
-            header.setRulesVersion(image.rules().number());
+                .setNewestWallMs(snapshot.newestWallMillis())
+                .setQuietUntilMs(snapshot.quietUntil().millis());
+        if (snapshot.rules() != RulesVersion.V1) {
+            header.setRulesVersion(snapshot.rules().number());
         }
-        image.possiblyGrantedEpochs()
+        snapshot.possiblyGrantedEpochs()
                 .forEach(lost -> header.addLostEpochs(dev.coordinator.journal.v1.LostEpochs.newBuilder()
                         .setAbove(lost.above())
                         .setUpTo(lost.upTo())));
@@ -169,13 +169,13 @@ public final class SnapshotCodec {
             throw new DecodingException("not a snapshot of Coordinator");
         }
         try {
-            RestoredSnapshot<S> image = readMessages(checked, begin, restore);
+            RestoredSnapshot<S> snapshot = readMessages(checked, begin, restore);
             long computed = checksum.getValue();
             long stored = checked.readLong();
             if (computed != stored || in.read() >= 0) {
                 throw new DecodingException("the snapshot is damaged: its checksum does not match");
             }
-            return image;
+            return snapshot;
         } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
             throw new DecodingException("the snapshot is damaged", e);
         }

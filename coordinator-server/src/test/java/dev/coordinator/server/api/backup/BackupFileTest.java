@@ -188,7 +188,8 @@ final class BackupFileTest {
 
     private static Backup backup(int pools) {
         return new Backup(
-                new BackupMetadata("c1", new NodeId("n1"), BackupMetadata.Source.QUORUM, 42, 3, WALL + 1, "1.2.3"),
+                new BackupMetadata(
+                        "c1", new NodeId("n1"), BackupMetadata.BackupOrigin.QUORUM, 42, 3, WALL + 1, "1.2.3"),
                 state(pools));
     }
 

@@ -44,7 +44,7 @@ public final class BackupTarget implements FuzzTarget {
         for (long seed = 0; seed < 4; seed++) {
             Path file = folder.resolve("backup");
             BackupMetadata backupMetadata = new BackupMetadata(
-                    "c1", new NodeId("n1"), BackupMetadata.Source.QUORUM, 42 + seed, 3, 1_800_000_000_000L, "1");
+                    "c1", new NodeId("n1"), BackupMetadata.BackupOrigin.QUORUM, 42 + seed, 3, 1_800_000_000_000L, "1");
             BackupFile.write(
                     file,
                     new Backup(backupMetadata, new RandomValues(seed).image().state()));

@@ -44,15 +44,15 @@ final class ScenarioCluster {
 
     /** Recovers all nodes from {@code stored}; returns the violations if the recovery is rejected. */
     List<Violation> recover(StateSnapshot stored, Recovery recovery) {
-        Recovery.Outcome outcome = recovery.recover(stored);
+        Recovery.RecoveryResult outcome = recovery.recover(stored);
         assertThat(recovery.recover(stored)).isEqualTo(outcome);
-        if (outcome instanceof Recovery.Outcome.Recovered recovered) {
+        if (outcome instanceof Recovery.RecoveryResult.Recovered recovered) {
             steady = LeaseStateMachine.from(recovered.snapshot());
             busy = LeaseStateMachine.from(recovered.snapshot());
             restarted = LeaseStateMachine.from(recovered.snapshot());
             return List.of();
         }
-        return ((Recovery.Outcome.Refused) outcome).violations();
+        return ((Recovery.RecoveryResult.Unrecoverable) outcome).violations();
     }
 
     private static Outcome apply(LeaseStateMachine node, ScenarioEntry scenarioEntry, int emptyEntries) {

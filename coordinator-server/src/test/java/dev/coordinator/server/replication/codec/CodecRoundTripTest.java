@@ -145,7 +145,7 @@ final class CodecRoundTripTest {
     }
 
     private static void note(Set<Object> seen, RosterHistory nodes) {
-        nodes.roster().members().values().forEach(clusterMember -> seen.add(clusterMember.withState()));
+        nodes.roster().members().values().forEach(clusterMember -> seen.add(clusterMember.state()));
         nodes.history().forEach(recorded -> seen.add(recorded.change().kind()));
     }
 
