@@ -1,7 +1,9 @@
 package dev.coordinator.gateway.http;
 
+import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import java.util.List;
 import java.util.stream.StreamSupport;
 
 /** Headers that identify the HTTP client in calls over the in-process channel. */
@@ -50,5 +52,21 @@ public final class CallerHeaders {
                 ? PresentedCertificate.NONE
                 : new PresentedCertificate(
                         StreamSupport.stream(names.spliterator(), false).toList(), Long.parseLong(end));
+    }
+
+    /**
+     * Client certificate, as far as it matters here.
+     *
+     * @param names subject alternative names, with visible characters only; empty if none is valid
+     * @param expiresAtMillis expiry in milliseconds since 1970
+     */
+    public record PresentedCertificate(List<String> names, long expiresAtMillis) {
+
+        /** No certificate. */
+        public static final PresentedCertificate NONE = new PresentedCertificate(List.of(), Long.MAX_VALUE);
+
+        public PresentedCertificate {
+            names = List.copyOf(names);
+        }
     }
 }

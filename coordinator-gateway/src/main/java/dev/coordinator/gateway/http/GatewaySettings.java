@@ -1,5 +1,6 @@
 package dev.coordinator.gateway.http;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import io.netty.channel.ChannelPipeline;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,5 +1,7 @@
 package dev.coordinator.gateway.http;
 
+import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
+import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.http.RequestDispatcher.Client;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;

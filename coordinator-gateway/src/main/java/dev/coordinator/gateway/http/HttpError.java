@@ -196,4 +196,21 @@ record HttpError(HttpResponseStatus httpStatus, Status status, Map<String, Strin
                         .build()))
                 .build();
     }
+
+    /** Thrown when a request is rejected before a service has received it. The request had no effect. */
+    static final class RequestRejectedException extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient HttpError httpError;
+
+        RequestRejectedException(HttpError httpError) {
+            super(httpError.status().getMessage(), null, false, false);
+            this.httpError = httpError;
+        }
+
+        HttpError httpError() {
+            return httpError;
+        }
+    }
 }

@@ -1,10 +1,16 @@
 package dev.coordinator.gateway.http;
 
+import com.google.protobuf.ByteString;
+import dev.coordinator.gateway.http.RequestDispatcher.Client;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -108,6 +114,51 @@ final class HttpExchange {
         if (!answered) {
             answered = true;
             onDisconnect.run();
+        }
+    }
+
+    /**
+     * Request with its route's variables.
+     *
+     * @param path values of the variables, still encoded
+     * @param content body; valid only while the request is being handled
+     */
+    record GatewayRequest(
+            RequestTarget requestTarget,
+            Map<String, String> path,
+            HttpHeaders headers,
+            ByteBuf content,
+            Client client) {}
+
+    /**
+     * Complete response.
+     *
+     * @param type content type of the body; empty if there is no body
+     * @param headers in addition to those of every response
+     */
+    record GatewayResponse(HttpResponseStatus status, AsciiString type, ByteString body, Map<String, String> headers) {
+
+        static final AsciiString JSON = AsciiString.cached("application/json");
+
+        static GatewayResponse json(String text) {
+            return new GatewayResponse(HttpResponseStatus.OK, JSON, ByteString.copyFromUtf8(text + "\n"), Map.of());
+        }
+
+        GatewayResponse with(Map<String, String> more) {
+            return new GatewayResponse(status, type, body, more);
+        }
+
+        static GatewayResponse of(HttpError httpError) {
+            return new GatewayResponse(
+                    httpError.httpStatus(),
+                    JSON,
+                    ByteString.copyFromUtf8(GatewayJson.print(httpError.status()) + "\n"),
+                    httpError.headers());
+        }
+
+        /** Returns a response without a body. */
+        static GatewayResponse withoutBody(HttpResponseStatus status, Map<String, String> headers) {
+            return new GatewayResponse(status, AsciiString.EMPTY_STRING, ByteString.EMPTY, headers);
         }
     }
 }

@@ -1,6 +1,10 @@
 package dev.coordinator.gateway.http;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
+import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
+import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.net.FairQuota;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;

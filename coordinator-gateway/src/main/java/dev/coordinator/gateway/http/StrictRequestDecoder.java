@@ -1,6 +1,7 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
+import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;

@@ -11,7 +11,7 @@ import dev.coordinator.server.api.backup.BackupRecordWriter;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupServiceGrpc;

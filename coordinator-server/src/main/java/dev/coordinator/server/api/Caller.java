@@ -2,7 +2,7 @@ package dev.coordinator.server.api;
 
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.CallerHeaders;
-import dev.coordinator.gateway.http.PresentedCertificate;
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.Authentication;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;

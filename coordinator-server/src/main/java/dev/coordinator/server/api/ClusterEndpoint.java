@@ -10,7 +10,7 @@ import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.ClusterServiceGrpc;

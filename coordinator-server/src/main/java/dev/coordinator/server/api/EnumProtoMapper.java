@@ -7,7 +7,7 @@ import dev.coordinator.server.lease.Explanation;
 import dev.coordinator.server.lease.LeaseState;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.lease.Role.RoleReason;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Obstacle;

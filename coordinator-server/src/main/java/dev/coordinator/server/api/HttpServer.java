@@ -1,11 +1,11 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
 import dev.coordinator.gateway.http.HttpGateway;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.http.LongPolls;
-import dev.coordinator.gateway.http.PresentedCertificate;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;
 import dev.coordinator.server.api.Caller.CallOrigin;

@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.server.api.ClusterContext.LocalNode;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;

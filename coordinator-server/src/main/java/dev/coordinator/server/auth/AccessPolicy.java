@@ -4,6 +4,7 @@ import com.nimbusds.jwt.SignedJWT;
 import dev.coordinator.gateway.net.RateLimiter;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.TokenEntry;
+import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Permission.RequiredPermission;

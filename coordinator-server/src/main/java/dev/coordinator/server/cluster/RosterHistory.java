@@ -1,5 +1,6 @@
 package dev.coordinator.server.cluster;
 
+import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import dev.coordinator.server.config.RawSetting.ConfigFileSource;

@@ -1,6 +1,7 @@
 package dev.coordinator.server.config;
 
 import dev.coordinator.server.config.ConfigErrors.QuotedText;
+import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.NodeConfiguration.ApiSettings;
 import dev.coordinator.server.config.NodeConfiguration.ApiTls;

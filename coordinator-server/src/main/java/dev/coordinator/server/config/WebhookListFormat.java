@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.QuotedText;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.ValueFormat.ListFormat;
 import dev.coordinator.server.config.ValueFormat.ListItemReader;
 import dev.coordinator.server.config.ValueFormat.ScalarFormat;

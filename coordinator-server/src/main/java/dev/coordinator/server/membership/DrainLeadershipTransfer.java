@@ -2,7 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

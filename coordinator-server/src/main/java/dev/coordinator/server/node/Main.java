@@ -4,7 +4,7 @@ import dev.coordinator.server.api.backup.BackupFile.BackupException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
-import dev.coordinator.server.raft.RaftStartException;
+import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine;

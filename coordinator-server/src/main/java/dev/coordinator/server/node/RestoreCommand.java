@@ -7,6 +7,7 @@ import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.server.node.BootstrapCommand.NewClusterCheck;
 import dev.coordinator.server.node.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.RecoveredRoster.BackupSummaryText;
 import dev.coordinator.server.node.Restore.RestoreOptions;

@@ -1,10 +1,14 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.node.NodeRunner.SystemdNotifier;
+import dev.coordinator.server.node.Restore.RestoreOptions;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,8 +29,8 @@ import picocli.CommandLine;
             RestoreCommand.class,
             RecoverCommand.class,
             DevCommand.class,
-            NewClusterIdCommand.class,
-            CheckCommand.class
+            ServerCommand.NewClusterIdCommand.class,
+            ServerCommand.CheckCommand.class
         },
         footer = {
             "",
@@ -104,6 +108,91 @@ final class ServerCommand implements Callable<Integer> {
                         "Missing option: --config FILE. For a trial, `coordinator-server dev` needs no configuration.");
             }
             return ConfigurationLoader.load(file, System.getenv(), sets);
+        }
+    }
+
+    /** Validation of a configuration and the files that it names, without starting a node. */
+    @CommandLine.Command(
+            name = "check",
+            mixinStandardHelpOptions = true,
+            versionProvider = ServerVersion.class,
+            sortOptions = false,
+            description = {
+                "Checks a configuration and the files that it names.",
+                "These are access rules, certificates, keys and secrets. Starts and changes nothing.",
+                "",
+                "Ends with 0 if a node can use them, else with 2 and the reasons."
+            })
+    static final class CheckCommand implements Callable<Integer> {
+
+        @CommandLine.Mixin
+        private ConfigurationOptions configuration = new ConfigurationOptions();
+
+        @CommandLine.Spec
+        private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            LoggingSetup.applyToCommand();
+            NodeConfiguration loaded = configuration.load(spec);
+            // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
+            StartupChecks.requireFiles(loaded)
+                    .missingNames(loaded.self())
+                    .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
+            spec.commandLine()
+                    .getOut()
+                    .printf(
+                            "The configuration of node %s of cluster %s is valid.%n",
+                            loaded.node().id(), loaded.cluster().id());
+            return ServerExitStatus.OK;
+        }
+    }
+
+    /** Creates the id of a new cluster. */
+    @CommandLine.Command(
+            name = "new-cluster-id",
+            mixinStandardHelpOptions = true,
+            versionProvider = ServerVersion.class,
+            sortOptions = false,
+            description = "Print a new cluster id for cluster.id in the configuration of every node.",
+            footer = {
+                "",
+                "  coordinator-server new-cluster-id",
+                "  coordinator-server new-cluster-id --restore monday.backup"
+            })
+    static final class NewClusterIdCommand implements Callable<Integer> {
+
+        @CommandLine.Option(
+                names = "--restore",
+                paramLabel = "BACKUP",
+                description = "For a cluster that is restored from this backup. Valid for 24 h and for this file only.")
+        private @Nullable Path backup;
+
+        @CommandLine.Mixin
+        private RestoreOptions options = new RestoreOptions();
+
+        @CommandLine.Spec
+        private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+        @Override
+        public Integer call() throws Exception {
+            spec.commandLine().getOut().println(backup == null ? random() : restored(backup));
+            return ServerExitStatus.OK;
+        }
+
+        private String random() {
+            if (!options.text().isEmpty()) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), options.text().strip() + " needs --restore BACKUP.");
+            }
+            return ConfigurationLoader.newClusterId(new SecureRandom());
+        }
+
+        /** Reports at once what every node would refuse. */
+        private String restored(Path file) throws Exception {
+            Restore restore = Restore.begin(BackupFile.read(file), options, System.currentTimeMillis());
+            restore.state();
+            return restore.id().text();
         }
     }
 }

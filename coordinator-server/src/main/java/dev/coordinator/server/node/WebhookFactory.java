@@ -3,7 +3,7 @@ package dev.coordinator.server.node;
 import dev.coordinator.server.api.WebhookEventJson;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.config.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.metrics.WebhookMetrics;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;

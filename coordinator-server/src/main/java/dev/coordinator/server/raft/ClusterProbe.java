@@ -11,6 +11,7 @@ import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.PeerServer.PeerHostVerifier;
+import dev.coordinator.server.raft.RaftPeerTransport.NodeInfoProtocol;
 import dev.coordinator.server.replication.PeerTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.gateway.net.EventLoops;
+import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;

@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.server.raft.RaftPeerTransport.NodeInfoProtocol;
 import dev.coordinator.server.replication.PeerTransport;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.RateLimiter;
+import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;

@@ -23,11 +23,11 @@ import dev.coordinator.server.raft.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.LogMetrics.WriteLatency;
-import dev.coordinator.server.replication.LogStatus;
-import dev.coordinator.server.replication.LogStatus.RaftRole;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.ReplicatedLog;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus.RaftRole;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
@@ -545,6 +545,37 @@ public final class RaftNode implements ReplicatedLog {
                         PeerAddressResolver.nodeIdOf(peer).map(Object::toString).orElse("unknown");
                 LOG.info(reached ? "event=peer-reached node={}" : "event=peer-lost node={}", node);
             }
+        }
+    }
+
+    /** Thrown if a node can't start: its data is damaged, the machine can't read or write it, or its address is in use. */
+    public static final class RaftStartException extends IOException {
+
+        private final boolean damaged;
+
+        private RaftStartException(boolean damaged, String message) {
+            super(message);
+            this.damaged = damaged;
+        }
+
+        RaftStartException(String message, Throwable cause) {
+            super(message, cause);
+            damaged = false;
+        }
+
+        /** The data is damaged: a retry does not help. */
+        static RaftStartException ofDamage(String message) {
+            return new RaftStartException(true, message);
+        }
+
+        /** The data is not known to be damaged: a retry helps once the machine can read and write it. */
+        static RaftStartException ofMachine(String message) {
+            return new RaftStartException(false, message);
+        }
+
+        /** Whether the data is damaged. */
+        public boolean isDamaged() {
+            return damaged;
         }
     }
 }

@@ -5,8 +5,8 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.IncrementalSnapshot;
 import dev.coordinator.server.lease.LeaseStateMachine;
+import dev.coordinator.server.lease.LeaseStateMachine.IncrementalSnapshot;
 import dev.coordinator.server.lease.LeaseStateMachine.RenewalListener;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.ReplicaListener.AppliedEntry;
@@ -28,9 +28,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's copy of the replicated state. Applies log entries, and then notifies its listeners.
@@ -246,6 +249,90 @@ public final class Replica implements ReplicatedStateMachine {
                     throw new NoSuchElementException();
                 }
                 return taken.next();
+            }
+        }
+    }
+
+    /**
+     * Index of the last log entry that this node has applied, with the callers that wait for a later one. Safe for use by
+     * any thread.
+     */
+    static final class AppliedIndex implements ReplicaListener {
+
+        private static final Logger LOG = LoggerFactory.getLogger(AppliedIndex.class);
+
+        private final TreeMap<Long, List<TimedWaiter>> waiters = new TreeMap<>();
+        private volatile long index;
+
+        /** Callback of a caller that waits for an entry. Exactly one method is called, once. */
+        interface Waiter {
+            void reached();
+
+            void timedOut();
+        }
+
+        private record TimedWaiter(Waiter waiter, long deadlineNanos) {
+            boolean isExpired(long nowNanos) {
+                return deadlineNanos - nowNanos <= 0;
+            }
+        }
+
+        long index() {
+            return index;
+        }
+
+        /** Records that the state now includes {@code newIndex}. The waiters are notified later, without a lock. */
+        void advanceTo(long newIndex) {
+            index = newIndex;
+        }
+
+        @Override
+        public void applied(AppliedEntry entry) {
+            notifyWaiters();
+        }
+
+        @Override
+        public void stateReplaced(long newIndex, ClusterTime time) {
+            notifyWaiters();
+        }
+
+        private void notifyWaiters() {
+            List<TimedWaiter> free = new ArrayList<>(0);
+            synchronized (waiters) {
+                while (!waiters.isEmpty() && waiters.firstKey() <= index) {
+                    free.addAll(waiters.pollFirstEntry().getValue());
+                }
+            }
+            free.forEach(each -> runGuarded(each.waiter()::reached));
+        }
+
+        /** Calls {@code waiter} when the entry {@code wanted} is applied, or at once if it has been. */
+        void await(long wanted, long deadlineNanos, Waiter waiter) {
+            synchronized (waiters) {
+                waiters.computeIfAbsent(wanted, at -> new ArrayList<>(1)).add(new TimedWaiter(waiter, deadlineNanos));
+            }
+            notifyWaiters();
+        }
+
+        /** Fails the waiters whose deadline has passed. */
+        void expireWaiters(long nowNanos) {
+            List<TimedWaiter> late = new ArrayList<>(0);
+            synchronized (waiters) {
+                for (List<TimedWaiter> place : waiters.values()) {
+                    place.stream().filter(each -> each.isExpired(nowNanos)).forEach(late::add);
+                    place.removeIf(each -> each.isExpired(nowNanos));
+                }
+                waiters.values().removeIf(List::isEmpty);
+            }
+            late.forEach(each -> runGuarded(each.waiter()::timedOut));
+        }
+
+        /** Logs what a callback throws, so that it affects neither the log nor the next callback. */
+        static void runGuarded(Runnable call) {
+            try {
+                call.run();
+            } catch (RuntimeException e) {
+                LOG.error("event=reader-not-answered", e);
             }
         }
     }

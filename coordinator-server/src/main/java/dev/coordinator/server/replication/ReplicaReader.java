@@ -6,6 +6,7 @@ import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.Replica.AppliedIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -2,10 +2,10 @@ package dev.coordinator.server.webhook;
 
 import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
-import dev.coordinator.server.config.WebhookSettings;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;

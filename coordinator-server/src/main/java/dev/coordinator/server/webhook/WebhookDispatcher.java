@@ -1,7 +1,7 @@
 package dev.coordinator.server.webhook;
 
 import dev.coordinator.server.config.Glob;
-import dev.coordinator.server.config.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.outbox.DeliveryProgress;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.webhook;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.WebhookName;

@@ -3,6 +3,9 @@ package dev.coordinator.gateway.http;
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
+import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
+import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
 import dev.coordinator.gateway.net.MemoryQuota;

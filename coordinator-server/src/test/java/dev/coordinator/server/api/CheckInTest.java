@@ -14,7 +14,7 @@ import com.google.rpc.Status;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;

@@ -17,7 +17,7 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.NodeInfo;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.DrainNodeRequest;

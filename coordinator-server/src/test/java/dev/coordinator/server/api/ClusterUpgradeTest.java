@@ -17,7 +17,7 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;

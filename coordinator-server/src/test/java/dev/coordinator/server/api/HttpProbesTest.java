@@ -6,7 +6,7 @@ import static dev.coordinator.server.api.HttpNode.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

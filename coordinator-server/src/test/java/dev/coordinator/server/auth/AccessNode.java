@@ -2,6 +2,7 @@ package dev.coordinator.server.auth;
 
 import dev.coordinator.server.auth.AccessControl.AccessMeter;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult;
+import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;

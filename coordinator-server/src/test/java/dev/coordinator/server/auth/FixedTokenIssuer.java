@@ -10,6 +10,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import dev.coordinator.server.auth.AccessRules.TokenHash;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Base64;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.coordinator.server.auth.AccessRules.TokenHash;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 

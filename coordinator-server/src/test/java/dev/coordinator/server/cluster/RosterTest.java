@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
+import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.lease.Requester;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.coordinator.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.GeneratedPart;
+import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

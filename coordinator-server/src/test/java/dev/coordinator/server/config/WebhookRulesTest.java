@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import java.io.IOException;
 import java.net.URI;

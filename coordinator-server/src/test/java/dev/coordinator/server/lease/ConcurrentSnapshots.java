@@ -2,6 +2,7 @@ package dev.coordinator.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.lease.LeaseStateMachine.IncrementalSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import java.util.ArrayList;
 import java.util.List;

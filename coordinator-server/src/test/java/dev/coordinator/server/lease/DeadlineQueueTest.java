@@ -2,6 +2,7 @@ package dev.coordinator.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.lease.Pools.DeadlineQueue;
 import org.junit.jupiter.api.Test;
 
 /** Deadline queue: which pools are due when. */

@@ -16,7 +16,7 @@ import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

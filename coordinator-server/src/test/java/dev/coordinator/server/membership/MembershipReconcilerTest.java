@@ -16,7 +16,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
+import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogReplayer;
 import java.io.IOException;

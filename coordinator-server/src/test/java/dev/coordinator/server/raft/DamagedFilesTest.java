@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
+import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

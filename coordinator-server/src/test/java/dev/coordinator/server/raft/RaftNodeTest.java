@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.LogMetrics.WriteLatency;
-import dev.coordinator.server.replication.LogStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.LogMetrics.WriteLatency;
 import java.time.Duration;

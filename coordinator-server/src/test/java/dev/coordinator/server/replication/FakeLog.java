@@ -2,6 +2,7 @@ package dev.coordinator.server.replication;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.util.ArrayDeque;

@@ -10,6 +10,7 @@ import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.lease.LeaseEpoch;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicaListener.Leadership;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.LogEntryCodec;

@@ -15,6 +15,7 @@ import dev.coordinator.server.lease.RenewalHandle;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import dev.coordinator.server.replication.codec.LogEntryCodec;

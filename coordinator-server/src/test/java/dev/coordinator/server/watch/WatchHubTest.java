@@ -11,6 +11,7 @@ import dev.coordinator.server.lease.LeaseState;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolSettings;
 import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.server.watch.Subscription.InitialState;
 import dev.coordinator.server.watch.WatchHub.Watch;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
 import dev.coordinator.server.watch.WatchHub.WatchLimits;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.webhook;
 
-import dev.coordinator.server.config.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;

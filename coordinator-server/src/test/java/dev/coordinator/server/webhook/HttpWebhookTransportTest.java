@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;

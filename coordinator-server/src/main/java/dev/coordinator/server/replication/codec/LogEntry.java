@@ -1,6 +1,6 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;

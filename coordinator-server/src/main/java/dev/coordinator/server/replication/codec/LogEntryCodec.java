@@ -3,10 +3,11 @@ package dev.coordinator.server.replication.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
 
 /** Log entries ↔ bytes. */
 public final class LogEntryCodec {

@@ -7,6 +7,7 @@ import dev.coordinator.journal.v1.Forward;
 import dev.coordinator.journal.v1.PoolChange;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
 import java.util.List;
 
 /** Messages between nodes ↔ bytes. */

@@ -13,6 +13,7 @@ import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
+import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
 import dev.coordinator.server.signing.KeyRing;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

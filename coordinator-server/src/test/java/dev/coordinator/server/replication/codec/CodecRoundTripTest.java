@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.NodeChange;
+import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.cluster.RosterHistory;
-import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
