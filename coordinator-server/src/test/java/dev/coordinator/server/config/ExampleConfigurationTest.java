@@ -80,8 +80,8 @@ final class ExampleConfigurationTest {
         settings.set(ConfigKeys.CLUSTER_ID, read.cluster().id());
         settings.set(
                 ConfigKeys.NODES, new NodeListFormat.NodeList(read.cluster().nodes()));
-        settings.set(ConfigKeys.API_LISTEN, read.self().api());
-        settings.set(ConfigKeys.RAFT_LISTEN, read.self().raft());
+        settings.set(ConfigKeys.API_LISTEN, self.api());
+        settings.set(ConfigKeys.RAFT_LISTEN, self.raft());
         return settings.toConfiguration();
     }
 
