@@ -3,11 +3,72 @@
 (* Model of one pool: the lease, cluster time, leader changes, the clocks  *)
 (* of the instances, handover, restarts, and a network that delays,        *)
 (* reorders, duplicates and loses messages. The guarantees are in          *)
-(* Promises; README.md says what is left out, and why.                     *)
+(* Promises; README.md says what is left out.                              *)
 (*                                                                         *)
 (* Each rule that a guarantee rests on can be switched off by its name in  *)
 (* the constant Broken, which shows what the rule is for.                  *)
 (***************************************************************************)
+
+\* RULES. Each entry says what happens if the rule is switched off, which guarantees then fail, and after how
+\* many steps. BrokenModel checks that they fail.
+\*
+\*   CountFromCompose: an instance counts its lease from the receipt of the response, not from building the
+\*       check-in (S1 in 10 steps)
+\*   SafetyMargin: the response grants the whole TTL (S1 in 10 steps)
+\*   NotBeforeDeadline: a lease ends one tick before its deadline (S5 in 5 steps, S1 in 8 steps)
+\*   NeverShorten: a renewal under a shorter TTL moves the deadline earlier (S5 in 7 steps)
+\*   StampAfterReceipt: a check-in gets a timestamp from before its receipt (S1 in 11 steps)
+\*   BaseAndMarkTogether: a new leader counts progress from an older mark (S1 in 9 steps)
+\*   ForgetWhatIsCutOff: cluster time catches up after a stall (S1 in 12 steps)
+\*   UnansweredCounts: a grant is treated as void until its holder checks in again (S5 in 4 steps, S1 in 7
+\*       steps)
+\*   LowerSeqIsStale: a check-in with a lower seq is applied (S5 in 5 steps, S1 in 9 steps)
+\*   EqualSeqIsStale: a repeated check-in is applied again (S5 in 3 steps)
+\*   StaleGetsNothing: the response to a stale check-in of the holder grants the lease (S1 in 13 steps)
+\*   Promise: after saying holding_epoch 0 an instance still uses responses to earlier check-ins (S1 in 9
+\*       steps)
+\*   DrainFirst: the successor is designated when the drain begins (S1 in 7 steps, S5 in 3 steps)
+\*   DrainShortensValidity: a response during a forced drain grants the full validity (S1 in 13 steps)
+\*   NewGrantNewEpoch: a holder that is granted the lease again keeps its epoch (S2 in 5 steps)
+\*   EpochsOutliveDeletion: epochs start again after a pool's deletion (S2 in 10 steps)
+\*   EpochsOutliveRestore: epochs continue from the backup (S2 in 10 steps)
+\*   Tombstone: the name of a deleted pool grants at once (S1 in 7 steps, S5 in 3 steps)
+\*   QuietAfterRestore: a restored pool grants at once (S1 in 7 steps)
+\*   PushIsNoGrant: an instance treats "check in now" as a grant (S3 in 10 steps, S1 in 15 steps)
+\*   DesignatedHoldsNothing: the lease is granted without a check-in (S3 in 10 steps)
+\*   InheritNothing: a new run inherits its predecessor's lease (S1 in 11 steps, S5 in 10 steps)
+\*   TrueSupersedes: a run certifies a live one dead (S1 in 7 steps)
+\*   ProveAlive: an unknown run replaces the current one at once, even by a delayed packet of a dead run (S7
+\*       in 21 steps)
+\*   Replacement: only the last primary may follow (S7 in 21 steps)
+\*   PassOver: a designated instance is never replaced (S7 in 22 steps)
+\*   ChooseFresh: a stale instance may be designated again and again (S7 in 21 steps)
+\*   NoUnsafeNow: an operator ends the lease at once (S1 in 7 steps, S5 in 3 steps)
+\*
+\* NoUnsafeNow and TrueSupersedes are the documented exceptions: an operator's --unsafe-now, and a false
+\* supersedes. A client without incarnation and seq lacks the rules LowerSeqIsStale and EqualSeqIsStale.
+
+\* BOUNDS. A tick is one check-in interval. A process builds at most one check-in per tick, so the tick is
+\* also its seq. The TTL is 2 to 5 ticks, and the margin 1 or 2. During one lease, the clock of an instance
+\* may lose Slow ticks, and that of the leader may gain Fast; S1 needs Slow + Fast <= Margin. There are at
+\* most two instances, of which a may have two processes. Time, epochs, leader changes, handovers and losses
+\* are unbounded: see View in Promises.
+
+\* SIMPLIFICATIONS, and why they are safe:
+\*
+\*   - A check-in is timestamped, committed and applied in one step. A late response stands for a slow commit.
+\*     Cluster time that no majority has committed is forgotten, as in the service.
+\*   - The time that the application needs to stop is part of Slow.
+\*   - Responses that only tell an instance to stop (STANDBY, SUPERSEDED, EPOCH_ENDED) count as lost. An
+\*     instance may stop at any time anyway.
+\*   - With the feature "timely", fresh instances rank before stale ones, then by id. Without it, any instance
+\*     that checks in may get a free lease. That allows more than the service does, so it is the harder test
+\*     of safety. Only S7 depends on the choice.
+\*   - Pause, cordon, failback, bootstrap and flap damping only affect that choice. An eviction is a forced
+\*     drain of a run that never returns. A scheduled switchover is a switchover.
+\*   - Dual claims, duplicate ids, history and reasons decide nothing. Versions 1 and 2 of the rules differ
+\*     only in these and in failback, so the model holds for both.
+
 EXTENDS Integers, FiniteSets, TLC
 
 CONSTANTS

@@ -36,6 +36,10 @@ S5 == [][Running(pool) => \/ Stays
 (* primary has one within an interval, one more if a process has to prove  *)
 (* that it is alive, and one and a half (rounded up: two) for each dead    *)
 (* instance.                                                               *)
+\* In a stable phase nothing fails, and each live process checks in once per tick. Only the calm
+\* configurations have one. S7 fails in calm-restart without ProveAlive, and in the other four without
+\* PassOver. No stable phase follows two simultaneous processes of one instance: the replaced run is no
+\* candidate, even if it is the only one alive.
 Lifeless == {i \in Instances : \A p \in Processes : p[1] = i => ~Alive(p)}
 S7 == idle <= 1 + Cardinality(Reborn) + 2 * Cardinality(Lifeless)
 
@@ -47,6 +51,7 @@ Age(t) == Min(now - t, MaxDelay + 1)
 Lag(epoch) == epochs - epoch
 Flying(kind, p) == {m \in net : IF kind = "ask" THEN m.kind = kind /\ m.from = p ELSE m.kind # "ask" /\ m.to = p}
 AgeIf(relevant, t) == IF relevant THEN Age(t) ELSE MaxDelay + 1
+\* The view also drops what can no longer matter, such as a seq when no older message is in transit.
 View ==
   <<reading - applied, gain, ttl, calm, idle,
     [pool EXCEPT !.deadline = IF Running(pool) THEN @ - applied ELSE 0, !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
@@ -66,15 +71,24 @@ Alike == Permutations(Instances)
 -----------------------------------------------------------------------------
 (* Witnesses. Each is violated, or the model lacks the event.              *)
 
+\* A handover finishes: the designated successor is granted (11 steps).
 NoHandover == [][~(pool.state = "designated" /\ grant'.epoch > grant.epoch /\ grant'.to = pool.who)]_vars
+\* A drain is cancelled and the primary stays (4 steps).
 NoCallOff == [][~(pool.state = "draining" /\ pool'.state = "held" /\ pool'.epoch = pool.epoch)]_vars
+\* A leader change forgets time while the lease is held (4 steps).
 NoForgottenTime == [][~(HasLease(pool) /\ reading' < reading)]_vars
+\* A lease expires and another is granted (8 steps).
 NoExpiry == [][~(HasLease(pool) /\ applied' >= pool.deadline /\ grant'.epoch > grant.epoch)]_vars
+\* A check-in comes after a later one (3 steps).
 NoStaleCheckIn == [][~\E m \in net \ net' : m.kind = "ask" /\ Claim(m) = "stale"]_vars
+\* A restarted instance ends its dead predecessor's lease (6 steps).
 NoSupersededGrant ==
   [][~(HasLease(pool) /\ grant'.epoch > grant.epoch /\ pool.who \in Elder(grant'.to) /\ applied' < pool.deadline)]_vars
+\* A second run proves itself and replaces the one that holds the lease (10 steps).
 NoRivalRun == [][~\E i \in Instances : /\ members[i].run # None /\ Holds(members[i].run)
                                       /\ members'[i].run \notin {None, members[i].run}]_vars
+\* A deleted pool grants again, after its deadline (10 steps).
 NoDeletedLease == [][~(pool.state = "quiet" /\ grant'.epoch > grant.epoch)]_vars
+\* In a stable phase a pool waits for a dead designated instance (16 steps).
 NoPassingOver == idle < 2
 =============================================================================

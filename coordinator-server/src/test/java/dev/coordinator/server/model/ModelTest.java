@@ -71,11 +71,11 @@ final class ModelTest {
     }
 
     @Test
-    void readmeNamesEveryRule() throws IOException {
-        String readme = Files.readString(Model.FOLDER.resolve("README.md"));
+    void commentExplainsEveryRule() throws IOException {
+        String model = Files.readString(Model.FOLDER.resolve("Lease.tla"));
 
         assertThat(Model.rules())
-                .filteredOn(rule -> !readme.contains("`" + rule + "`"))
+                .filteredOn(rule -> !model.contains("\\*   " + rule + ": "))
                 .isEmpty();
     }
 }
