@@ -78,7 +78,7 @@ public final class HttpGateway {
      * Starts to listen.
      *
      * @param calls in-process channel for all calls
-     * @param plain routes that the node answers itself
+     * @param localRoutes routes that the node answers itself
      * @param longPolls receives the changes of pools; must receive them before the first client connects
      * @param tlsFrontend TLS of the port
      * @param listenerLimits shared by all listeners
@@ -88,14 +88,14 @@ public final class HttpGateway {
             GatewaySettings settings,
             EventLoops loops,
             io.grpc.Channel calls,
-            List<LocalRoute> plain,
+            List<LocalRoute> localRoutes,
             LongPolls longPolls,
             TlsFrontend tlsFrontend,
             ListenerLimits listenerLimits)
             throws IOException {
         List<Route> routes = new ArrayList<>(StaticPages.console(settings.console()));
         routes.addAll(StaticPages.description(settings.console()));
-        plain.forEach(each -> routes.add(StaticPages.of(each)));
+        localRoutes.forEach(each -> routes.add(StaticPages.of(each)));
         for (RpcRoute rpcRoute : RpcRoute.all()) {
             routes.add(new Route(rpcRoute.httpMethod(), rpcRoute.path(), handler(rpcRoute, calls, longPolls)));
         }

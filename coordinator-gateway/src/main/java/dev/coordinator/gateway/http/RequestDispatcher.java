@@ -36,9 +36,13 @@ final class RequestDispatcher {
     private final RateLimiter watcherLogLimiter = RateLimiter.ofLogLines();
 
     RequestDispatcher(
-            Router router, CsrfProtection hosts, int maxConnections, LimitMeter meter, TlsFrontend tlsFrontend) {
+            Router router,
+            CsrfProtection csrfProtection,
+            int maxConnections,
+            LimitMeter meter,
+            TlsFrontend tlsFrontend) {
         this.router = router;
-        this.csrfProtection = hosts;
+        this.csrfProtection = csrfProtection;
         this.connections = new FairQuota(maxConnections);
         this.meter = meter;
         this.tlsFrontend = tlsFrontend;

@@ -117,9 +117,9 @@ final class WatchHandler implements Route.Handler {
                 httpExchange.respond(GatewayResponse.withoutBody(
                         HttpResponseStatus.OK, Map.of(HttpHeaderNames.CONTENT_TYPE.toString(), EventStream.TYPE)));
             } else {
-                EventStream observer = httpExchange.stream();
-                stream = Optional.of(observer);
-                observer.send(BEGIN, () -> {});
+                EventStream eventStream = httpExchange.stream();
+                stream = Optional.of(eventStream);
+                eventStream.send(BEGIN, () -> {});
             }
         }
 
@@ -161,9 +161,9 @@ final class WatchHandler implements Route.Handler {
             if (stream.isEmpty()) {
                 httpExchange.respond(GatewayResponse.of(httpError));
             } else {
-                EventStream observer = stream.get();
-                observer.send("event: failure\ndata: " + GatewayJson.print(httpError.status()) + "\n\n", () -> {});
-                observer.end();
+                EventStream eventStream = stream.get();
+                eventStream.send("event: failure\ndata: " + GatewayJson.print(httpError.status()) + "\n\n", () -> {});
+                eventStream.end();
             }
         }
 
@@ -172,7 +172,7 @@ final class WatchHandler implements Route.Handler {
          * connection.
          */
         private void sendKeepAlive() {
-            stream.filter(EventStream::isFlushed).ifPresent(observer -> observer.send(KEEP_ALIVE, () -> {}));
+            stream.filter(EventStream::isFlushed).ifPresent(eventStream -> eventStream.send(KEEP_ALIVE, () -> {}));
         }
 
         private static String event(WatchResponse message) {

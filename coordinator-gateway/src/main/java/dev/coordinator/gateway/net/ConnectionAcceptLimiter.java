@@ -36,11 +36,11 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
     private final RateLimiter logLimiter = RateLimiter.ofLogLines();
 
     /**
-     * @param edge server behind it: grpc or http
+     * @param protocol server behind it: grpc or http
      * @param max connections that the server accepts
      */
-    public ConnectionAcceptLimiter(String edge, int max, ListenerLimits listenerLimits) {
-        this.listener = edge;
+    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits) {
+        this.listener = protocol;
         this.quota = new FairQuota(max + max / 4 + EXTRA_CONNECTIONS);
         this.meter = listenerLimits.meter();
         this.handshakeFailures = listenerLimits.handshakeFailures();

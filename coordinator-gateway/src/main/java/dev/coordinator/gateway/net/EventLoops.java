@@ -79,7 +79,7 @@ public record EventLoops(EventLoopGroup group, boolean isNative) {
                 : UnixDomainSocketAddress.of(file.bindPath());
     }
 
-    /** Ends the threads, and waits for that up to {@code mostMillis}. */
+    /** Ends the threads, and waits for that up to {@code maxMillis}. */
     public void stop(long maxMillis) {
         group.shutdownGracefully(0, maxMillis, TimeUnit.MILLISECONDS).awaitUninterruptibly(maxMillis);
     }

@@ -10,8 +10,8 @@ package dev.coordinator.gateway.net;
 public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFailureListener handshakeFailures) {
 
     /** Creates limits without a listener for failed handshakes. */
-    public ListenerLimits(MemoryQuota held, LimitMeter meter) {
-        this(held, meter, HandshakeFailureListener.NONE);
+    public ListenerLimits(MemoryQuota memory, LimitMeter meter) {
+        this(memory, meter, HandshakeFailureListener.NONE);
     }
 
     /**
@@ -22,16 +22,16 @@ public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFail
     public interface HandshakeFailureListener {
 
         /** Ignores all failures. */
-        HandshakeFailureListener NONE = (edge, from, reason) -> {};
+        HandshakeFailureListener NONE = (protocol, from, reason) -> {};
 
         /**
          * A handshake has failed.
          *
-         * @param edge grpc or http
+         * @param protocol grpc or http
          * @param from address of the client
          * @param reason reason in plain English; contains no data that the client has sent
          */
-        void handshakeFailed(String edge, String from, String reason);
+        void handshakeFailed(String protocol, String from, String reason);
     }
 
     /** Counter of rejections, by limit. Called by any thread; must not block. */

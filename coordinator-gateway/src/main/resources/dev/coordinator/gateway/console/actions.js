@@ -8,14 +8,14 @@ import { field, open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { parse } from './durations.js';
 import * as previews from './preview-text.js';
-import { unfitReason } from './instance-text.js';
+import { ineligibleReason } from './instance-text.js';
 import { RESULTS, SwitchoverTracker } from './operation-text.js';
 import { author, setAuthor } from './preferences.js';
 import { token, wantToken } from './session.js';
 
-const MOST_REASON = 256;
-const MOST_AUTHOR = 150;
-const LONGEST_MS = 365 * 86_400_000;
+const MAX_REASON = 256;
+const MAX_AUTHOR = 150;
+const MAX_MS = 365 * 86_400_000;
 
 export class Actions {
   #offered;
@@ -104,7 +104,7 @@ export class Actions {
           `Cordon ${id}`,
         );
     const make =
-      feed.pool && feed.pool.primary && unfitReason(instance) === null
+      feed.pool && feed.pool.primary && ineligibleReason(instance) === null
         ? button(`make ${id}`, 'Make primary…', () => this.#switchOver(feed, notice, id), `Make ${id} primary`)
         : null;
     return [make, cordon];
@@ -130,8 +130,8 @@ export class Actions {
         .map((each) =>
           h(
             'option',
-            { value: each.instanceId, selected: each.instanceId === to, disabled: unfitReason(each) !== null },
-            each.instanceId + (unfitReason(each) ? `, which ${unfitReason(each)}` : ''),
+            { value: each.instanceId, selected: each.instanceId === to, disabled: ineligibleReason(each) !== null },
+            each.instanceId + (ineligibleReason(each) ? `, which ${ineligibleReason(each)}` : ''),
           ),
         ),
     );
@@ -142,18 +142,18 @@ export class Actions {
       extra: field('To', select),
       watched: select,
       body: () => (select.value ? { to: select.value } : {}),
-      judge: () => previews.switchover(feed.explanation, feed.instances, feed.changes, select.value),
+      predict: () => previews.switchover(feed.explanation, feed.instances, feed.changes, select.value),
     });
   }
 
   /**
-   * @param asked `say` or `judge` returns the expected result; `lasts` names what ends the state, if it can end
+   * @param asked `say` or `predict` returns the expected result; `lasts` names what ends the state, if it can end
    *     automatically
    */
   #ask(feed, notice, asked) {
     const effect = h('div', { class: 'effect', id: 'effect', 'aria-live': 'polite' });
-    const reason = h('input', { name: 'reason', required: true, maxlength: MOST_REASON, autocomplete: 'off' });
-    const who = h('input', { name: 'author', maxlength: MOST_AUTHOR, autocomplete: 'off', value: author() });
+    const reason = h('input', { name: 'reason', required: true, maxlength: MAX_REASON, autocomplete: 'off' });
+    const who = h('input', { name: 'author', maxlength: MAX_AUTHOR, autocomplete: 'off', value: author() });
     const length = h('input', { name: 'length', autocomplete: 'off', placeholder: '30m' });
     const dialog = open({
       title: asked.title,
@@ -167,17 +167,17 @@ export class Actions {
       ],
       confirmed: () => this.#send(feed, notice, asked, { reason, who, length }, dialog),
     });
-    const judge = () => {
-      const judged = asked.judge ? asked.judge() : { refused: false, sentences: asked.say() };
+    const predict = () => {
+      const prediction = asked.predict ? asked.predict() : { refused: false, sentences: asked.say() };
       fill(
         effect,
-        judged.sentences.map((each) => h('p', {}, each)),
+        prediction.sentences.map((each) => h('p', {}, each)),
       );
-      dialog.enable(!judged.refused);
+      dialog.enable(!prediction.refused);
     };
-    judge();
+    predict();
     if (asked.watched) {
-      asked.watched.addEventListener('change', judge);
+      asked.watched.addEventListener('change', predict);
     }
     (asked.watched || reason).focus();
   }
@@ -186,11 +186,11 @@ export class Actions {
     const body = {
       ...(asked.body ? asked.body() : {}),
       comment: reason.value.trim(),
-      requestedBy: signature(who.value.trim()),
+      requestedBy: requestedBy(who.value.trim()),
     };
     if (length.value.trim() !== '') {
       body.forMs = parse(length.value);
-      if (body.forMs === null || body.forMs > LONGEST_MS) {
+      if (body.forMs === null || body.forMs > MAX_MS) {
         dialog.fail(`“${length.value}” is not a duration like 500ms, 30s, 2m or 1h30m, or is longer than 365d`);
         return false;
       }
@@ -218,7 +218,7 @@ export class Actions {
 }
 
 /** Name for the history. */
-const signature = (name) => (name ? `${name} by the console` : 'the console');
+const requestedBy = (name) => (name ? `${name} by the console` : 'the console');
 
 function sentence(failure) {
   if (failure instanceof ApiError && failure.reason !== 'OUTCOME_UNKNOWN' && failure.status !== 504) {

@@ -1,7 +1,7 @@
 /** Delays that can be aborted. */
 
-const LEAST_MS = 400;
-const MOST_MS = 8_000;
+const MIN_MS = 400;
+const MAX_MS = 8_000;
 
 /** Waits for this time, or until the signal is aborted. */
 export function delay(millis, signal) {
@@ -29,7 +29,7 @@ export function delay(millis, signal) {
  * don't retry at the same time.
  */
 export function backOff(attempt) {
-  const longest = Math.min(MOST_MS, LEAST_MS * 2 ** Math.min(attempt, 10));
+  const longest = Math.min(MAX_MS, MIN_MS * 2 ** Math.min(attempt, 10));
   return longest / 2 + (Math.random() * longest) / 2;
 }
 

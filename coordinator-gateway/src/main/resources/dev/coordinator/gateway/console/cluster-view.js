@@ -2,7 +2,7 @@
 
 import { factList, fill, findingList, h, setAttribute, setText, table } from './dom.js';
 import { micros, rough } from './durations.js';
-import { bytes, count, localTime, nodeRoleWords } from './format.js';
+import { bytes, count, localTime, nodeRoleLabel } from './format.js';
 
 const KINDS = { ADDED: 'was added', JOINED: 'joined', MOVED: 'was moved', REMOVED: 'was removed', LEFT: 'left' };
 
@@ -95,7 +95,7 @@ export class ClusterView {
   #showOwn(status) {
     const writes = status.logWrites;
     const pairs = [
-      ['Role', nodeRoleWords(status.role)],
+      ['Role', nodeRoleLabel(status.role)],
       ['Term', status.term],
       ['Applied', status.appliedIndex],
       ['Committed', status.committedIndex],
@@ -136,13 +136,13 @@ export class ClusterView {
 
 function role(node, status) {
   if (node.standing === 'NODE_STANDING_JOINING' || node.standing === 'NODE_STANDING_LEAVING') {
-    return { text: node.standing === 'NODE_STANDING_JOINING' ? 'joining' : 'leaving', mood: 'doubtful' };
+    return { text: node.standing === 'NODE_STANDING_JOINING' ? 'joining' : 'leaving', cssClass: 'doubtful' };
   }
   if (node.nodeId === status.nodeId) {
     const good = status.role === 'NODE_ROLE_LEADER' ? 'good' : 'plain';
-    return { text: nodeRoleWords(status.role), mood: status.role === 'NODE_ROLE_FAILED' ? 'bad' : good };
+    return { text: nodeRoleLabel(status.role), cssClass: status.role === 'NODE_ROLE_FAILED' ? 'bad' : good };
   }
-  return node.nodeId === status.leaderId ? { text: 'leader', mood: 'good' } : { text: 'voter', mood: 'plain' };
+  return node.nodeId === status.leaderId ? { text: 'leader', cssClass: 'good' } : { text: 'voter', cssClass: 'plain' };
 }
 
 function behind(node, status) {
@@ -160,7 +160,7 @@ function reachable(node, status) {
     return '–';
   }
   const reached = node.withinReach || node.behind !== undefined || node.nodeId === status.nodeId;
-  return reached ? { text: 'yes', mood: 'plain' } : { text: 'no', mood: 'bad' };
+  return reached ? { text: 'yes', cssClass: 'plain' } : { text: 'no', cssClass: 'bad' };
 }
 
 function problem(node, status) {
@@ -169,5 +169,5 @@ function problem(node, status) {
     node.trouble ||
     (own && status.draining ? 'is being drained' : '') ||
     (own && status.leaderId === '' ? 'knows no leader' : '');
-  return text ? { text, mood: 'bad' } : '–';
+  return text ? { text, cssClass: 'bad' } : '–';
 }

@@ -23,7 +23,7 @@ export function open(asked) {
   if (openDialog) {
     openDialog.close();
   }
-  const trouble = h('p', { class: 'bad trouble', role: 'alert' });
+  const errorLine = h('p', { class: 'bad trouble', role: 'alert' });
   const cancel = h('button', { type: 'button', onclick: () => dialog.close() }, asked.confirm ? 'Cancel' : 'Close');
   const confirm = asked.confirm ? h('button', { type: 'submit', class: 'primary' }, asked.confirm) : null;
   const form = h(
@@ -31,7 +31,7 @@ export function open(asked) {
     { method: 'dialog', onsubmit: (event) => submit(event) },
     h('h2', { id: 'dialog-title' }, asked.title),
     asked.content,
-    trouble,
+    errorLine,
     h('div', { class: 'buttons' }, cancel, confirm),
   );
   const dialog = h('dialog', { 'aria-labelledby': 'dialog-title' }, form);
@@ -40,7 +40,7 @@ export function open(asked) {
   dialog.addEventListener('close', () => {
     openDialog = null;
     dialog.remove();
-    giveBack(before, beforeAction);
+    restoreFocus(before, beforeAction);
   });
 
   async function submit(event) {
@@ -48,7 +48,7 @@ export function open(asked) {
     if (!asked.confirmed || confirm.disabled) {
       return;
     }
-    fill(trouble);
+    fill(errorLine);
     confirm.disabled = true;
     dialog.setAttribute('aria-busy', 'true');
     const done = await asked.confirmed();
@@ -63,7 +63,7 @@ export function open(asked) {
   openDialog = dialog;
   dialog.showModal();
   return {
-    fail: (text) => fill(trouble, text),
+    fail: (text) => fill(errorLine, text),
     enable: (whether) => {
       if (confirm) {
         confirm.disabled = !whether;
@@ -74,7 +74,7 @@ export function open(asked) {
 }
 
 /** Returns the focus to the element that had it, or to its replacement. */
-function giveBack(before, action) {
+function restoreFocus(before, action) {
   const again = action
     ? [...document.querySelectorAll('[data-action]')].find((each) => each.dataset.action === action)
     : before;

@@ -3,7 +3,7 @@
  * markup. No other module creates elements.
  */
 
-import { mood } from './format.js';
+import { severityClass } from './format.js';
 
 /** Invisible characters and characters that change the text direction are replaced by "?". */
 const UNPRINTABLE = /[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
@@ -89,7 +89,7 @@ export function table(caption, headings, rows) {
   );
 }
 
-/** @param {Array} cells each a text, an element, or {text, mood} */
+/** @param {Array} cells each a text, an element, or {text, cssClass} */
 function tableRow(headings, cells) {
   return h(
     'tr',
@@ -97,12 +97,12 @@ function tableRow(headings, cells) {
     cells.map((cell, column) => {
       const tag = column === 0 ? 'th' : 'td';
       const attributes = { 'data-label': headings[column], scope: column === 0 ? 'row' : null };
-      return isMarked(cell) ? h(tag, { ...attributes, class: cell.mood }, cell.text) : h(tag, attributes, cell);
+      return isMarked(cell) ? h(tag, { ...attributes, class: cell.cssClass }, cell.text) : h(tag, attributes, cell);
     }),
   );
 }
 
-const isMarked = (cell) => cell !== null && typeof cell === 'object' && !(cell instanceof Node) && 'mood' in cell;
+const isMarked = (cell) => cell !== null && typeof cell === 'object' && !(cell instanceof Node) && 'cssClass' in cell;
 
 /** What a node has found about a pool or itself, with the remedies. */
 export function findingList(findings) {
@@ -113,7 +113,7 @@ export function findingList(findings) {
       h(
         'li',
         {},
-        h('span', { class: mood(finding.severity) }, `${finding.nodeId ? `${finding.nodeId}: ` : ''}${finding.text}`),
+        h('span', { class: severityClass(finding.severity) }, `${finding.nodeId ? `${finding.nodeId}: ` : ''}${finding.text}`),
         finding.remedy ? h('span', { class: 'said' }, ` → ${finding.remedy}`) : null,
       ),
     ),

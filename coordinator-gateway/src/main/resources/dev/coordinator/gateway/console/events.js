@@ -8,7 +8,7 @@ import { backOff, delay } from './backoff.js';
 
 /** The server sends a keep-alive every 15 s. */
 const SILENCE_MS = 40_000;
-const MOST_CHARACTERS = 8 << 20;
+const MAX_CHARACTERS = 8 << 20;
 
 /**
  * Follows a watch until the signal is aborted.
@@ -91,7 +91,7 @@ class Lines {
   take(text) {
     const lines = (this.#rest + text).split('\n');
     this.#rest = lines.pop();
-    if (this.#rest.length > MOST_CHARACTERS) {
+    if (this.#rest.length > MAX_CHARACTERS) {
       throw new Unreachable('an event is too long');
     }
     lines.forEach((line) => this.#line(line.endsWith('\r') ? line.slice(0, -1) : line));

@@ -6,14 +6,14 @@ export function words(name, prefix) {
   return bare === 'UNSPECIFIED' ? '' : bare.toLowerCase().replaceAll('_', ' ');
 }
 
-export const stateWords = (state) => words(state, 'POOL_STATE_');
-export const roleWords = (role) => words(role, 'ROLE_');
-export const nodeRoleWords = (role) => words(role, 'NODE_ROLE_');
+export const stateLabel = (state) => words(state, 'POOL_STATE_');
+export const roleLabel = (role) => words(role, 'ROLE_');
+export const nodeRoleLabel = (role) => words(role, 'NODE_ROLE_');
 
-const MOODS = { SEVERITY_GOOD: 'good', SEVERITY_WARNING: 'doubtful', SEVERITY_PROBLEM: 'bad' };
+const SEVERITY_CLASSES = { SEVERITY_GOOD: 'good', SEVERITY_WARNING: 'doubtful', SEVERITY_PROBLEM: 'bad' };
 
 /** Class of an element that shows something of this severity. */
-export const mood = (severity) => MOODS[severity] || 'plain';
+export const severityClass = (severity) => SEVERITY_CLASSES[severity] || 'plain';
 
 /** Kind of a change without its prefix. */
 export const kindOf = (change) => change.kind.replace('CHANGE_KIND_', '');

@@ -1,9 +1,9 @@
 /** Text of an instance, as in `coordctl instances`. */
 
 import { suspension } from './pool-text.js';
-import { roleWords } from './format.js';
+import { roleLabel } from './format.js';
 
-const ROLE_MOODS = {
+const ROLE_CLASSES = {
   ROLE_PRIMARY: 'good',
   ROLE_DRAINING: 'doubtful',
   ROLE_UNELECTABLE: 'doubtful',
@@ -12,24 +12,24 @@ const ROLE_MOODS = {
 
 /** Role of an instance, with its severity. */
 export function role(instance) {
-  return { text: roleWords(instance.role), mood: ROLE_MOODS[instance.role] || 'plain' };
+  return { text: roleLabel(instance.role), cssClass: ROLE_CLASSES[instance.role] || 'plain' };
 }
 
 /** State of an instance: whether it checks in, and what an operator has set. */
 export function state(instance) {
   if (instance.eviction) {
-    return { text: 'evicted', mood: 'doubtful' };
+    return { text: 'evicted', cssClass: 'doubtful' };
   }
   if (instance.left) {
-    return { text: 'left', mood: 'plain' };
+    return { text: 'left', cssClass: 'plain' };
   }
   if (!instance.live) {
-    return { text: 'lost', mood: 'bad' };
+    return { text: 'lost', cssClass: 'bad' };
   }
   if (instance.cordon) {
-    return { text: 'cordoned', mood: 'doubtful' };
+    return { text: 'cordoned', cssClass: 'doubtful' };
   }
-  return instance.fresh ? { text: 'live', mood: 'plain' } : { text: 'stale', mood: 'doubtful' };
+  return instance.fresh ? { text: 'live', cssClass: 'plain' } : { text: 'stale', cssClass: 'doubtful' };
 }
 
 /** Reason why the instance is not, or must not be, primary, and a warning if two processes use its id. Often empty. */
@@ -59,7 +59,7 @@ export function lostIn(instance, ttlMillis) {
 }
 
 /** Reason why the instance can't become primary now; null if it can. */
-export function unfitReason(instance) {
+export function ineligibleReason(instance) {
   if (instance.role === 'ROLE_PRIMARY' || instance.role === 'ROLE_DRAINING') {
     return 'is the primary already';
   }
@@ -70,7 +70,7 @@ export function unfitReason(instance) {
     return 'has left';
   }
   if (!instance.live) {
-    return 'is not running';
+    return 'is lost';
   }
   if (instance.cordon) {
     return 'is cordoned';

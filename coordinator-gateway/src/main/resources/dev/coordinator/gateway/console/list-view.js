@@ -4,10 +4,10 @@ import { agedPool } from './extrapolation.js';
 import { fill, h, printable, setAttribute, setText } from './dom.js';
 import { countdown } from './durations.js';
 import { summary } from './pool-text.js';
-import { MOST_POOLS } from './pools-feed.js';
+import { MAX_POOLS } from './pools-feed.js';
 import { toPool } from './route.js';
 import { VirtualRows } from './virtual-rows.js';
-import { count, mood } from './format.js';
+import { count, severityClass } from './format.js';
 
 /** Sort orders; equal entries are sorted by name. Same as in `coordctl top`. */
 const ORDERS = {
@@ -230,21 +230,21 @@ export class ListView {
     const text = `${which} by ${order}`;
     const all = [text + (kinds.size > 0 ? ': ' : '')];
     kinds.forEach(({ severity, number }, title) => {
-      all.push(all.length > 1 ? ', ' : '', h('span', { class: mood(severity) }, `${number} ${title}`));
+      all.push(all.length > 1 ? ', ' : '', h('span', { class: severityClass(severity) }, `${number} ${title}`));
     });
     if (this.#feed.source.at === null && this.#rows.length === 0) {
       fill(this.#summary, '');
     } else if (this.#feed.pools.size === 0) {
       fill(this.#summary, 'There are no pools yet. The first check-in creates one.');
     } else {
-      fill(this.#summary, all, this.#feed.more ? `. Only the first ${MOST_POOLS} pools are shown.` : '.');
+      fill(this.#summary, all, this.#feed.more ? `. Only the first ${MAX_POOLS} pools are shown.` : '.');
     }
   }
 
   #showOrder() {
     this.#heads.forEach((head) => {
-      const isIt = head.dataset.order === this.#order;
-      setAttribute(head, 'aria-sort', isIt ? (this.#reversed ? 'descending' : 'ascending') : null);
+      const isSortColumn = head.dataset.order === this.#order;
+      setAttribute(head, 'aria-sort', isSortColumn ? (this.#reversed ? 'descending' : 'ascending') : null);
     });
   }
 
@@ -288,7 +288,7 @@ export class ListView {
     const found = summary(pool);
     setText(trouble, found.map((finding) => finding.title).join('; '));
     setAttribute(trouble, 'title', printable(pool.findings.map((finding) => finding.text).join('; ')));
-    setAttribute(trouble, 'class', `cell trouble ${mood(found[0].severity)}`);
+    setAttribute(trouble, 'class', `cell trouble ${severityClass(found[0].severity)}`);
     setText(primary, pool.primary ? pool.primary.instanceId : '–');
     setText(epoch, pool.primary ? pool.primary.epoch : '–');
     setText(lease, pool.primary ? countdown(pool.leaseRemainingMs) : '–');

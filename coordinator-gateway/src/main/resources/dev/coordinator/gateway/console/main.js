@@ -16,7 +16,7 @@ import { isTokenWanted, onSession, signOut, token } from './session.js';
 import { askToSignIn } from './sign-in.js';
 
 const TICK_MS = 1_000;
-const LEAST_REDRAW_MS = 100;
+const MIN_REDRAW_MS = 100;
 
 const find = (id) => document.getElementById(id);
 
@@ -155,7 +155,7 @@ class Console {
       setTimeout(() => {
         this.#scheduled = false;
         this.#changed();
-      }, LEAST_REDRAW_MS);
+      }, MIN_REDRAW_MS);
     }
   }
 
@@ -197,7 +197,7 @@ class Console {
     find('account').hidden = !token() && !this.#cluster.wantsToken && !isTokenWanted();
     setText(find('account'), token() ? 'Sign out' : 'Sign in');
     if (!this.#isLocked && this.#wasStale !== null && this.#wasStale !== source.isStale) {
-      announce(source.isStale ? `The data is outdated: ${source.trouble}` : 'The data is up to date again');
+      announce(source.isStale ? `The data is outdated: ${source.error}` : 'The data is up to date again');
     }
     this.#wasStale = isUnread ? null : source.isStale;
   }

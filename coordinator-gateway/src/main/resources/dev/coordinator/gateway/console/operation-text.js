@@ -13,7 +13,7 @@ function primary(outlook) {
 }
 
 /** The instance that takes over from a primary that is asked to stop, by the state of the pool before. */
-function follower(before) {
+function successorText(before) {
   if (before.paused) {
     return 'The pool is paused, so no other instance takes over.';
   }
@@ -39,7 +39,7 @@ export const RESULTS = {
   cordon: (outlook, pool, instance, before) =>
     `${instance} is cordoned${within(outlook)} and can’t be primary.` +
     (outlook.primary === instance
-      ? ` It is the primary now, so it is asked to stop, and its lease is no longer renewed. ${follower(before)}`
+      ? ` It is the primary now, so it is asked to stop, and its lease is no longer renewed. ${successorText(before)}`
       : ''),
   uncordon: (outlook, pool, instance) =>
     `${instance} is no longer cordoned. ${primary(outlook)}`,

@@ -5,8 +5,8 @@ import { WakeableDelay, backOff } from './backoff.js';
 import { Source } from './source.js';
 
 const PAUSE_MS = 2_000;
-const MOST_INSTANCES = 1000;
-const MOST_CHANGES = 128;
+const MAX_INSTANCES = 1000;
+const MAX_CHANGES = 128;
 
 export class PoolFeed {
   name;
@@ -83,8 +83,8 @@ export class PoolFeed {
     const { pool } = await get(path, { consistency }, { signal });
     const rest = { consistency: 'CONSISTENCY_STALE' };
     const [seats, history, explanation] = await Promise.all([
-      get(`${path}/instances`, { page_size: MOST_INSTANCES, ...rest }, { signal }),
-      get(`${path}/history`, { limit: MOST_CHANGES, newest_first: true, ...rest }, { signal }),
+      get(`${path}/instances`, { page_size: MAX_INSTANCES, ...rest }, { signal }),
+      get(`${path}/history`, { limit: MAX_CHANGES, newest_first: true, ...rest }, { signal }),
       get(`${path}:explain`, rest, { signal }),
     ]);
     this.pool = pool;

@@ -1,20 +1,20 @@
 /** Text of a pool, as in `coordctl pool`. */
 
 import { exact, rough, roughAtMost } from './durations.js';
-import { count, labels, localTime, stateWords } from './format.js';
+import { count, labels, localTime, stateLabel } from './format.js';
 
 /** Text of a pause or cordon: "by alice@laptop from 10.0.0.5: disk swap; for another 40m". */
-export function suspension(word) {
-  const comment = word.comment ? `: ${word.comment}` : '';
+export function suspension(value) {
+  const comment = value.comment ? `: ${value.comment}` : '';
   const until =
-    word.remainingMs === undefined ? 'without an end time' : `for another ${roughAtMost(Number(word.remainingMs))}`;
-  return `by ${word.actor}${comment}; ${until}`;
+    value.remainingMs === undefined ? 'without an end time' : `for another ${roughAtMost(Number(value.remainingMs))}`;
+  return `by ${value.actor}${comment}; ${until}`;
 }
 
 /** Findings for lists, the most urgent first; without any the state: "held". */
 export function summary(pool) {
   const found = pool.findings.filter((finding) => finding.title);
-  return found.length > 0 ? found : [{ title: stateWords(pool.state), severity: 'SEVERITY_GOOD', rank: Infinity }];
+  return found.length > 0 ? found : [{ title: stateLabel(pool.state), severity: 'SEVERITY_GOOD', rank: Infinity }];
 }
 
 /** "incarnation 7 at 10.0.0.3:80". */
@@ -23,7 +23,7 @@ export function run(incarnation, address) {
   return address ? `${who} at ${address}` : who;
 }
 
-function alarm(each) {
+function dualClaimText(each) {
   return (
     `${each.instanceId} (${run(each.incarnation, each.address)}) claimed epoch ${each.epoch} while ` +
     `${each.holder || 'no instance'} was primary, ${localTime(each.time)}`
@@ -38,9 +38,9 @@ function alarm(each) {
 export function facts(pool) {
   const primary = pool.primary;
   const all = [
-    ['State', stateWords(pool.state)],
+    ['State', stateLabel(pool.state)],
     ['Target', pool.target],
-    ...(pool.alarms || []).map((each) => ['Dual claim', alarm(each)]),
+    ...(pool.alarms || []).map((each) => ['Dual claim', dualClaimText(each)]),
     ['Primary', primary ? primary.instanceId + (primary.confirmed ? '' : ' (has not confirmed yet)') : 'none'],
     ['Address', primary ? primary.address : ''],
     ['Labels', primary ? labels(primary.labels) : ''],

@@ -4,7 +4,7 @@ import { agedPool } from './extrapolation.js';
 import { announce } from './announce.js';
 import { factList, fill, findingList, h, setAttribute, setText, table } from './dom.js';
 import { countdown, roughAtMost } from './durations.js';
-import { kindOf, mood } from './format.js';
+import { kindOf, severityClass } from './format.js';
 import { InstancesView } from './instances-view.js';
 import { facts, settings, summary } from './pool-text.js';
 import { TO_POOLS } from './route.js';
@@ -104,7 +104,7 @@ export class PoolView {
   #report(pool) {
     const found = summary(pool);
     setText(this.#state, found.map((finding) => finding.title).join('; '));
-    setAttribute(this.#state, 'class', `state ${mood(found[0].severity)}`);
+    setAttribute(this.#state, 'class', `state ${severityClass(found[0].severity)}`);
     fill(this.#findings, findingList(pool.findings));
   }
 
@@ -136,15 +136,15 @@ export class PoolView {
 
   #explainIt(explanation) {
     const rows = explanation.candidates.map((each) => [each.instanceId, each.text]);
-    const way = (isPlain(explanation.course) ? [] : explanation.course).map((each) => [
+    const predictedChanges = (isPlain(explanation.course) ? [] : explanation.course).map((each) => [
       roughAtMost(Number(each.inMs)),
-      { text: each.change.text, mood: mood(each.change.severity) },
+      { text: each.change.text, cssClass: severityClass(each.change.severity) },
     ]);
     fill(
       this.#explain,
       h('h2', { id: 'explain-title' }, 'Failover forecast'),
       explanation.text.map((each) => h('p', {}, each)),
-      way.length > 0 ? table('Expected changes', ['In', 'Change'], way) : null,
+      predictedChanges.length > 0 ? table('Expected changes', ['In', 'Change'], predictedChanges) : null,
       rows.length > 0 ? table('Candidates by rank', ['Candidate', 'Reason'], rows) : null,
     );
   }

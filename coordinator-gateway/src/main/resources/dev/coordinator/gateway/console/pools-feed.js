@@ -8,9 +8,9 @@ import { follow } from './events.js';
 import { WakeableDelay, backOff, delay } from './backoff.js';
 import { Source } from './source.js';
 
-export const MOST_POOLS = 20_000;
+export const MAX_POOLS = 20_000;
 const PAGE = 1000;
-const LEAST_PAUSE_MS = 2_000;
+const MIN_PAUSE_MS = 2_000;
 const FIRST_PAUSE_MS = 3_000;
 /** With more changes than this at once, the whole list is read instead. */
 const MANY_CHANGES = 100;
@@ -99,7 +99,7 @@ export class PoolsFeed {
     if (known && known.index > index) {
       return;
     }
-    if (this.pools.size >= MOST_POOLS && !known) {
+    if (this.pools.size >= MAX_POOLS && !known) {
       this.more = true;
       return;
     }
@@ -140,7 +140,7 @@ export class PoolsFeed {
         failures = (await this.#read(signal)) ? 0 : failures + 1;
       }
       const took = performance.now() - began;
-      await this.#soon.wait(failures > 0 ? backOff(failures) : Math.max(LEAST_PAUSE_MS, 4 * took), signal);
+      await this.#soon.wait(failures > 0 ? backOff(failures) : Math.max(MIN_PAUSE_MS, 4 * took), signal);
     }
   }
 
@@ -188,7 +188,7 @@ export class PoolsFeed {
       }
       token = page.nextPageToken;
       await delay(0, signal);
-    } while (token !== '' && seen < MOST_POOLS && !signal.aborted);
+    } while (token !== '' && seen < MAX_POOLS && !signal.aborted);
     this.more = token !== '';
     this.#whole = true;
     for (const [name, entry] of this.pools) {

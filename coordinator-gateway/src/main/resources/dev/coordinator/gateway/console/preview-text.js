@@ -2,7 +2,7 @@
 
 import { exact, roughAtMost } from './durations.js';
 import { kindOf } from './format.js';
-import { unfitReason } from './instance-text.js';
+import { ineligibleReason } from './instance-text.js';
 
 /**
  * Preview of a switchover. Makes the same checks as the cluster, in the same order.
@@ -20,8 +20,8 @@ export function switchover(explanation, instances, changes, to) {
   if (pool.state === 'POOL_STATE_DELETED') {
     return refused(`${pool.name} was deleted, and no lease is granted under this name yet.`);
   }
-  if (to && target && unfitReason(target)) {
-    return refused(`${to} ${unfitReason(target)}.`);
+  if (to && target && ineligibleReason(target)) {
+    return refused(`${to} ${ineligibleReason(target)}.`);
   }
   if (!pool.primary) {
     return refused(`${pool.name} has no primary to hand over from.`);

@@ -13,7 +13,7 @@ const SLEPT_MS = 2_000;
 export class Source {
   node = '';
   at = null;
-  trouble = '';
+  error = '';
   isFromOneNode = false;
   /** The node requires a token. */
   wantsToken = false;
@@ -24,7 +24,7 @@ export class Source {
   fresh(node) {
     this.node = node;
     this.at = performance.now();
-    this.trouble = '';
+    this.error = '';
     this.isFromOneNode = false;
     this.wantsToken = false;
     this.#stoppedAt = null;
@@ -42,14 +42,14 @@ export class Source {
 
   /** The data could not be read again. */
   stop(failure) {
-    this.trouble = describe(failure);
+    this.error = describe(failure);
     this.wantsToken = failure instanceof ApiError && failure.status === 401;
     this.isFromOneNode = false;
     this.#stoppedAt ??= performance.now();
   }
 
   get isStale() {
-    return this.trouble !== '';
+    return this.error !== '';
   }
 
   /** Age of data in milliseconds. Time stops while the data is stale. */
@@ -75,10 +75,10 @@ export class Source {
       return this.at === null ? 'Loading…' : this.#read();
     }
     if (this.at === null) {
-      return `No data yet: ${this.trouble}.`;
+      return `No data yet: ${this.error}.`;
     }
     const what = this.isFromOneNode ? `data of ${this.node || 'one node'} only` : this.#read();
-    return `${what}; ${this.trouble}. Countdowns are stopped.`;
+    return `${what}; ${this.error}. Countdowns are stopped.`;
   }
 }
 

@@ -1,7 +1,7 @@
 /** History of a pool, newest first: who became primary when, why, and who requested it. */
 
 import { fill, h, printable } from './dom.js';
-import { kindOf, localTime, mood, words } from './format.js';
+import { kindOf, localTime, severityClass, words } from './format.js';
 
 const FIRST_SHOWN = 40;
 
@@ -40,7 +40,7 @@ function entry(change) {
   const ranked = kindOf(change) === 'GRANTED' ? ranking(change) : '';
   return h(
     'li',
-    { class: mood(change.severity) },
+    { class: severityClass(change.severity) },
     h('time', { datetime: change.time }, localTime(change.time)),
     h('span', { class: 'what' }, change.text),
     ranked ? h('span', { class: 'said' }, `ranking: ${ranked}`) : null,

@@ -108,7 +108,7 @@ final class AuthInterceptor {
     }
 
     /**
-     * As {@link #guard(BindableService)}, but without access control the calls pass directly. For the most frequent
+     * As {@link #guard(BindableService)}, but without access control it only attaches the caller. For the most frequent
      * calls, none of which belong in the audit log.
      */
     ServerServiceDefinition guardIfAccessControlled(BindableService service) {

@@ -91,7 +91,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         queries.read(consistency, LeaseStateMachine::snapshot, new StateReader.ReadCallback<>() {
             @Override
             public void succeeded(long logIndex, StateSnapshot snapshot) {
-                Backup backup = new Backup(origin(consistency, logIndex), snapshot);
+                Backup backup = new Backup(metadata(consistency, logIndex), snapshot);
                 try {
                     writers.execute(() -> send(backup, stream));
                 } catch (RejectedExecutionException stopping) {
@@ -106,7 +106,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         });
     }
 
-    private BackupMetadata origin(ReadConsistency consistency, long logIndex) {
+    private BackupMetadata metadata(ReadConsistency consistency, long logIndex) {
         return new BackupMetadata(
                 settings.clusterId(),
                 settings.self(),

@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 /** Validates check-ins, renewals and leaves, and converts them to commands. */
 final class CheckInRequestParser {
 
-    private static final int PRIORITY = 1_000_000;
-    private static final int TEXT = 256;
-    private static final int LABELS = 16;
+    private static final int MAX_PRIORITY = 1_000_000;
+    private static final int MAX_TEXT_LENGTH = 256;
+    private static final int MAX_LABELS = 16;
     private static final Pattern LABEL_KEY = Pattern.compile("[A-Za-z0-9._/-]{1,63}");
 
     private final boolean mayCreatePool;
@@ -103,28 +103,28 @@ final class CheckInRequestParser {
 
     private static void validateAttributes(CheckInRequest request, FieldViolations violations) {
         String reason = request.getUnelectableReason();
-        violations.requireText("unelectable_reason", reason, TEXT);
+        violations.requireText("unelectable_reason", reason, MAX_TEXT_LENGTH);
         violations.require(
                 reason.isEmpty() || !isElectable(request),
                 "unelectable_reason",
                 "empty unless electable is false",
                 reason);
         violations.require(
-                Math.abs((long) request.getPriority()) <= PRIORITY,
+                Math.abs((long) request.getPriority()) <= MAX_PRIORITY,
                 "priority",
-                -PRIORITY + " to " + PRIORITY,
+                -MAX_PRIORITY + " to " + MAX_PRIORITY,
                 request.getPriority());
-        violations.requireText("address", request.getAddress(), TEXT);
+        violations.requireText("address", request.getAddress(), MAX_TEXT_LENGTH);
         validateLabels(request.getLabelsMap(), violations);
         InfoValidator.validate(request.getInfo(), violations);
     }
 
     private static void validateLabels(Map<String, String> labels, FieldViolations violations) {
-        violations.require(labels.size() <= LABELS, "labels", "at most " + LABELS + " labels", labels.size());
+        violations.require(labels.size() <= MAX_LABELS, "labels", "at most " + MAX_LABELS + " labels", labels.size());
         new TreeMap<>(labels).forEach((key, value) -> {
             violations.require(
                     LABEL_KEY.matcher(key).matches(), "labels", "keys of 1 to 63 characters of [A-Za-z0-9._/-]", key);
-            violations.requireText("labels[" + FieldViolations.truncated(key) + "]", value, TEXT);
+            violations.requireText("labels[" + FieldViolations.truncated(key) + "]", value, MAX_TEXT_LENGTH);
         });
     }
 

@@ -140,7 +140,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                 .setLogWrites(ClusterProtoMapper.toProto(nodes.self().logWrites()))
                 .setWaitingToBeAdded(nodes.self().isAwaitingJoin())
                 .setRulesVersion(counts.rules())
-                .setNewestRulesVersion(RulesVersion.newest());
+                .setNewestRulesVersion(RulesVersion.latestNumber());
         response.addAllCertificates(
                 ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
         security.access().ifPresent(rules -> response.setAccess(access(rules.status())));

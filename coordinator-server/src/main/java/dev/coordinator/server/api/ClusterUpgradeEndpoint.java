@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgradeServiceImplBase {
 
-    private static final int NEWEST = RulesVersion.newest();
+    private static final int NEWEST = RulesVersion.latestNumber();
 
     private final NodeId self;
     private final RosterHolder nodes;

@@ -67,7 +67,7 @@ final class FencingTokenIssuer {
         };
     }
 
-    /** Passes the token to {@code taker}: at once if there is none, otherwise on any thread. */
+    /** Passes the token to {@code callback}: at once if there is none, otherwise on any thread. */
     void issue(TokenRequest requested, CommandResult commandResult, Consumer<IssuedToken> callback) {
         Optional<FencingClaims> claims = claims(requested, commandResult);
         if (claims.isEmpty()) {

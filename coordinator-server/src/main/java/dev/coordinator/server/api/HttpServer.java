@@ -54,7 +54,7 @@ final class HttpServer {
             Optional<ListenerTls> tls,
             EventLoops loops,
             List<ServerServiceDefinition> services,
-            List<LocalRoute> plain,
+            List<LocalRoute> localRoutes,
             LongPolls longPolls,
             ListenerLimits listenerLimits)
             throws IOException {
@@ -71,7 +71,7 @@ final class HttpServer {
                     settings,
                     loops,
                     channel,
-                    plain,
+                    localRoutes,
                     longPolls,
                     tls.map(HttpServer::secure).orElse(TlsFrontend.NONE),
                     listenerLimits);

@@ -15,19 +15,19 @@ final class Responder<R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
-    private final ServerCallStreamObserver<R> client;
+    private final ServerCallStreamObserver<R> call;
     private final CallExecutors.CallExecutor executor;
 
-    private Responder(ServerCallStreamObserver<R> caller, CallExecutors.CallExecutor executor) {
-        this.client = caller;
+    private Responder(ServerCallStreamObserver<R> call, CallExecutors.CallExecutor executor) {
+        this.call = call;
         this.executor = executor;
     }
 
     /** Must be called on the thread that starts the call. */
     static <R> Responder<R> to(StreamObserver<R> observer, CallExecutors executors) {
-        ServerCallStreamObserver<R> caller = (ServerCallStreamObserver<R>) observer;
-        caller.setOnCancelHandler(() -> {});
-        return new Responder<>(caller, executors.current());
+        ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) observer;
+        call.setOnCancelHandler(() -> {});
+        return new Responder<>(call, executors.current());
     }
 
     /** Builds the response on the call's event loop, to relieve the calling thread, and sends it. */
@@ -43,7 +43,7 @@ final class Responder<R> {
     }
 
     private void build(Supplier<R> message, Consumer<R> whenMade) {
-        if (client.isCancelled()) {
+        if (call.isCancelled()) {
             return;
         }
         R made;
@@ -58,16 +58,16 @@ final class Responder<R> {
     }
 
     private void sendNow(R made) {
-        if (!client.isCancelled()) {
-            client.onNext(made);
-            client.onCompleted();
+        if (!call.isCancelled()) {
+            call.onNext(made);
+            call.onCompleted();
         }
     }
 
     void fail(Status status) {
         executor.run(() -> {
-            if (!client.isCancelled()) {
-                client.onError(ApiErrors.toException(status));
+            if (!call.isCancelled()) {
+                call.onError(ApiErrors.toException(status));
             }
         });
     }

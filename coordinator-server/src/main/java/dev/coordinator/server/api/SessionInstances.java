@@ -170,9 +170,9 @@ final class SessionInstances {
         }
 
         /** Whether the permissions have not changed since the last call. */
-        boolean updatePermissionsVersion(Object authorizer) {
-            boolean isChecked = permissionsVersion == authorizer;
-            permissionsVersion = authorizer;
+        boolean updatePermissionsVersion(Object version) {
+            boolean isChecked = permissionsVersion == version;
+            permissionsVersion = version;
             return isChecked;
         }
 

@@ -1,7 +1,6 @@
 package dev.coordinator.server.cluster;
 
 import java.net.InetAddress;
-import java.net.URL;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;

@@ -20,14 +20,14 @@ import java.util.random.RandomGenerator;
 /** Loads the configuration of a node. */
 public final class ConfigurationLoader {
 
-    /** Default port of a development node for clients. */
-    public static final int DEV_API_PORT = 7400;
+    /** Default port for clients. */
+    public static final int DEFAULT_API_PORT = 7400;
 
-    /** Default port of a development node for other nodes. */
-    public static final int DEV_RAFT_PORT = 7401;
+    /** Default port for other nodes. */
+    public static final int DEFAULT_RAFT_PORT = 7401;
 
-    /** Default port of a development node for HTTP. */
-    public static final int DEV_HTTP_PORT = 7402;
+    /** Default port for HTTP. */
+    public static final int DEFAULT_HTTP_PORT = 7402;
 
     private static final String DEV_NODE = "dev";
     private static final String DEV_HOST = "127.0.0.1";

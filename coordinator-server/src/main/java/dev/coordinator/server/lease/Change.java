@@ -210,8 +210,8 @@ public record Change(
         }
 
         /** Trigger with a comment that no operator wrote. */
-        static Trigger withComment(ChangeCause cause, String words) {
-            return new Trigger(cause, new Requester("", words), 0);
+        static Trigger withComment(ChangeCause cause, String comment) {
+            return new Trigger(cause, new Requester("", comment), 0);
         }
 
         Trigger withMissedCheckIns(int checkIns) {

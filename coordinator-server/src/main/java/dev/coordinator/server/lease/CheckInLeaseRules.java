@@ -84,9 +84,9 @@ final class CheckInLeaseRules {
         if (releasesLease(draining.held())) {
             return releaseLease(Trigger.of(ChangeCause.RELEASED));
         }
-        boolean mustNotBe = !instance.attributes().electable();
-        if (reportsNoEpoch() || (mustNotBe && hasStoppedAsUnelectable(draining.held()))) {
-            return releaseLease(mustNotBe ? unelectable() : Trigger.of(ChangeCause.RELEASED));
+        boolean unelectable = !instance.attributes().electable();
+        if (reportsNoEpoch() || (unelectable && hasStoppedAsUnelectable(draining.held()))) {
+            return releaseLease(unelectable ? unelectable() : Trigger.of(ChangeCause.RELEASED));
         }
         if (draining.cause().isPlanned()) {
             return assignPlannedDrain(draining);
@@ -263,9 +263,9 @@ final class CheckInLeaseRules {
 
     /** Checks the current grant first, because holders report their epoch with every renewal. */
     private boolean isOwnEpoch(ReportedEpoch.Claimed claimed) {
-        boolean isPresent = pool.isHeldBy(instance)
+        boolean isCurrent = pool.isHeldBy(instance)
                 && pool.held().orElseThrow().grant().epoch().number() == claimed.number();
-        return isPresent || !EpochOwnership.isForeign(context.idAllocator(), instance, claimed.number());
+        return isCurrent || !EpochOwnership.isForeign(context.idAllocator(), instance, claimed.number());
     }
 
     private void recordDualClaim(long claimed, Optional<InstanceId> holder) {

@@ -71,8 +71,8 @@ final class CheckInProcessor {
     }
 
     private CommandResult checkIn(Pool pool, Instance instance, Command.CheckIn checkIn) {
-        SenderCheck claim = SenderCheck.of(pool, instance, checkIn);
-        return switch (claim) {
+        SenderCheck senderCheck = SenderCheck.of(pool, instance, checkIn);
+        return switch (senderCheck) {
             case MUST_IDENTIFY ->
                 CommandResult.Rejected.of(
                         RejectionReason.INCARNATION_REQUIRED,
@@ -133,9 +133,9 @@ final class CheckInProcessor {
     }
 
     /** The comment becomes part of the replicated state: another text needs a new {@link RulesVersion}. */
-    private void recordIncarnationChange(Pool pool, Instance instance, ChangeKind kind, String words) {
+    private void recordIncarnationChange(Pool pool, Instance instance, ChangeKind kind, String comment) {
         Optional<InstanceId> id = Optional.of(instance.id());
-        pool.recordChange(context, kind, Trigger.withComment(ChangeCause.NONE, words), id, id, 0);
+        pool.recordChange(context, kind, Trigger.withComment(ChangeCause.NONE, comment), id, id, 0);
     }
 
     private CommandResult applyReport(Instance instance, Command.CheckIn checkIn) {
@@ -144,8 +144,8 @@ final class CheckInProcessor {
             idAllocator.issueHandle(instance);
         }
         instance.incarnationHistory().supersede(checkIn.supersedes());
-        boolean succeeds = supersedesHolder(instance, checkIn);
-        if (succeeds) {
+        boolean supersedesHolder = supersedesHolder(instance, checkIn);
+        if (supersedesHolder) {
             boolean wasToMove = instance.pool().leaseState() instanceof LeaseState.Draining draining
                     && draining.cause() != DrainCause.UNELECTABLE;
             LeaseTransitions transitions = new LeaseTransitions(context, instance.pool());
@@ -155,7 +155,7 @@ final class CheckInProcessor {
             }
         }
         return applyCheckIn(
-                instance, checkIn.seq(), new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), succeeds));
+                instance, checkIn.seq(), new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), supersedesHolder));
     }
 
     /** Whether an earlier incarnation of this instance holds the lease, and the new one reported it as dead. */
@@ -172,14 +172,14 @@ final class CheckInProcessor {
 
     private CommandResult applyCheckIn(Instance instance, long seq, LeaseIntent intent) {
         Pool pool = instance.pool();
-        boolean onlyLater = instance.isLive()
+        boolean onlyExtendsDeadlines = instance.isLive()
                 && pool.leaseState() instanceof LeaseState.Held
                 && !pool.settings().failback();
         instance.setSeq(seq);
         instance.recordCheckIn(context.now());
         RoleAssignment roleAssignment = new CheckInLeaseRules(context, instance, intent).assignRole();
         CommandResult answer = result(instance, roleAssignment, seq, 0);
-        if (!onlyLater || !(pool.leaseState() instanceof LeaseState.Held)) {
+        if (!onlyExtendsDeadlines || !(pool.leaseState() instanceof LeaseState.Held)) {
             pools.reschedule(context, pool);
         }
         return answer;
@@ -188,9 +188,9 @@ final class CheckInProcessor {
     private CommandResult result(Instance instance, RoleAssignment roleAssignment, long seq, long nonce) {
         Pool pool = instance.pool();
         boolean isSuperseded = roleAssignment.role() == Role.SUPERSEDED;
-        boolean hasInstance = nonce == 0 && !isSuperseded;
+        boolean isAccepted = nonce == 0 && !isSuperseded;
         NextCheckIn next;
-        if (hasInstance) {
+        if (isAccepted) {
             next = CheckInScheduler.next(pool, instance, context.now());
             instance.setNextCheckIn(context.now(), next);
         } else {
@@ -209,7 +209,7 @@ final class CheckInProcessor {
                 pool.pause().isPresent(),
                 seq,
                 nonce,
-                hasInstance ? instance.handle() : RenewalHandle.NONE,
+                isAccepted ? instance.handle() : RenewalHandle.NONE,
                 isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty());
     }
 
@@ -241,10 +241,10 @@ final class CheckInProcessor {
 
         static SenderCheck of(Pool pool, Instance instance, Command.CheckIn checkIn) {
             IncarnationId sender = checkIn.incarnation();
-            IncarnationId incarnationInfo = instance.incarnation();
+            IncarnationId current = instance.incarnation();
             boolean occupied = isOccupied(pool, instance);
-            if (sender.equals(incarnationInfo)) {
-                return sender.isBare() ? IS_CURRENT : ofIncarnationInfo(pool, instance);
+            if (sender.equals(current)) {
+                return sender.isBare() ? IS_CURRENT : ofCurrentIncarnation(pool, instance);
             }
             if (sender.isBare()) {
                 return occupied ? MUST_IDENTIFY : BECOMES_CURRENT;
@@ -255,14 +255,14 @@ final class CheckInProcessor {
             if (instance.incarnationHistory().isSuperseded(sender)) {
                 return WAS_REPLACED;
             }
-            boolean namesIncarnationInfo =
-                    !incarnationInfo.isBare() && checkIn.supersedes().contains(incarnationInfo);
+            boolean supersedesCurrent =
+                    !current.isBare() && checkIn.supersedes().contains(current);
             boolean proven = instance.incarnationHistory().isProven(sender, checkIn.nonce());
-            return !occupied || namesIncarnationInfo || proven ? BECOMES_CURRENT : MUST_PROVE;
+            return !occupied || supersedesCurrent || proven ? BECOMES_CURRENT : MUST_PROVE;
         }
 
         /** An evicted incarnation may check in until its lease has ended. */
-        private static SenderCheck ofIncarnationInfo(Pool pool, Instance instance) {
+        private static SenderCheck ofCurrentIncarnation(Pool pool, Instance instance) {
             if (instance.isEvicted() && !pool.isHeldBy(instance)) {
                 return WAS_EVICTED;
             }

@@ -23,19 +23,19 @@ final class FailoverForecast {
     private final Pool pool;
     private final ClusterTime now;
     private final long wallMillis;
-    private final RulesVersion rules;
+    private final RulesVersion pools;
 
     /**
      * Creates the forecast.
      *
      * @param wallMillis wall clock at {@code now}, which is assumed to advance like cluster time
-     * @param rules rules currently in use
+     * @param pools rules currently in use
      */
-    FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion rules) {
+    FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion pools) {
         this.pool = pool;
         this.now = now;
         this.wallMillis = wallMillis;
-        this.rules = rules;
+        this.pools = pools;
     }
 
     Explanation explain() {
@@ -58,10 +58,10 @@ final class FailoverForecast {
     /** Overdue instances may have failed. They count only if no other instance could ever become primary. */
     private FailoverSimulation simulate() {
         FailoverSimulation failoverSimulation =
-                new FailoverSimulation(pool, now, wallMillis, rules, instance -> instance.isFresh(now));
+                new FailoverSimulation(pool, now, wallMillis, pools, instance -> instance.isFresh(now));
         return failoverSimulation.next().isPresent()
                 ? failoverSimulation
-                : new FailoverSimulation(pool, now, wallMillis, rules, Instance::isLive);
+                : new FailoverSimulation(pool, now, wallMillis, pools, Instance::isLive);
     }
 
     /** During a drain, its successor; otherwise the instance that ranks best. */
@@ -103,19 +103,19 @@ final class FailoverForecast {
      * itself. It assumes that the primary has failed, and that the other instances continue to check in on time without
      * changes. It ends when one of these instances is chosen, or when time alone can no longer lead to that.
      *
-     * <p>The effort is bounded: each step to the next deadline iterates over all instances. After {@link #MAX_EXACT} steps
+     * <p>The effort is bounded: each step to the next deadline iterates over all instances. After {@link #MAX_EXACT_STEPS} steps
      * the deadlines of single instances are processed in groups, with growing delay and never early. There are at most
-     * {@link #MAX_MOMENTS} steps.
+     * {@link #MAX_STEPS} steps.
      */
     static final class FailoverSimulation {
 
-        static final int MAX_EXACT = 64;
-        static final int MAX_MOMENTS = 128;
+        static final int MAX_EXACT_STEPS = 64;
+        static final int MAX_STEPS = 128;
 
         private static final long FIRST_GAP_MILLIS = 1000;
 
         private final Pool pool;
-        private final Pools rules = new Pools(ClusterLimits.FIXED, ClusterTime.ZERO);
+        private final Pools pools = new Pools(ClusterLimits.FIXED, ClusterTime.ZERO);
         private final IdAllocator idAllocator;
         private final ClusterTime start;
         private final long wallMillis;
@@ -158,8 +158,8 @@ final class FailoverForecast {
 
         private void run() {
             advanceTo(now);
-            for (int i = 0; i < MAX_MOMENTS && next().isEmpty(); i++) {
-                ClusterTime due = nextDeadline(i >= MAX_EXACT);
+            for (int i = 0; i < MAX_STEPS && next().isEmpty(); i++) {
+                ClusterTime due = nextDeadline(i >= MAX_EXACT_STEPS);
                 if (due.millis() >= EntryTimestamp.LIMIT_MILLIS) {
                     return;
                 }
@@ -170,7 +170,7 @@ final class FailoverForecast {
         private void advanceTo(ClusterTime when) {
             now = when;
             boolean wasHeld = pool.held().isPresent();
-            rules.applyDue(
+            pools.applyDue(
                     new ApplyContext(
                             now,
                             wallMillis + now.millisSince(start),

@@ -91,7 +91,7 @@ final class IdAllocator {
         return lastEpoch;
     }
 
-    List<PossiblyGrantedEpochs> lostEpochs() {
+    List<PossiblyGrantedEpochs> possiblyGrantedEpochs() {
         return possiblyGrantedEpochs;
     }
 

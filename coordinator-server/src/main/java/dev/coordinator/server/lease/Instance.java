@@ -27,7 +27,7 @@ final class Instance {
     private final InstanceId id;
     private final IncarnationHistory incarnationHistory = new IncarnationHistory();
     private LossHistory lossHistory = LossHistory.NONE;
-    private InstanceAttributes attributes = InstanceAttributes.PLAIN;
+    private InstanceAttributes attributes = InstanceAttributes.DEFAULT;
     private long handle;
     private long seq;
     private long lastCheckInMillis;
@@ -160,12 +160,12 @@ final class Instance {
 
     /** Records a check-in of a replaced incarnation; returns whether this duplicate is new. */
     boolean recordDuplicateId(IncarnationInfo other, long wallMillis) {
-        boolean update =
+        boolean isNew =
                 duplicateId.map(DuplicateId::other).filter(other::equals).isEmpty();
-        if (update) {
+        if (isNew) {
             duplicateId = Optional.of(new DuplicateId(incarnationInfo(), other, wallMillis));
         }
-        return update;
+        return isNew;
     }
 
     private ClusterTime lostAt() {
@@ -227,9 +227,9 @@ final class Instance {
 
     /** Records the claim of a foreign epoch; returns whether it is new. */
     boolean recordForeignClaim(long claimed) {
-        boolean update = claimedForeignEpoch != claimed;
+        boolean isNew = claimedForeignEpoch != claimed;
         claimedForeignEpoch = claimed;
-        return update;
+        return isNew;
     }
 
     /** Epochs up to this one may have been granted to it, even if they are missing in the history of the pool. */

@@ -24,7 +24,7 @@ public record InstanceAttributes(
         Info info) {
 
     /** Default attributes: electable, priority 0, all others empty. */
-    public static final InstanceAttributes PLAIN =
+    public static final InstanceAttributes DEFAULT =
             new InstanceAttributes(true, "", 0, "", Collections.emptySortedMap(), Info.NONE);
 
     public InstanceAttributes {

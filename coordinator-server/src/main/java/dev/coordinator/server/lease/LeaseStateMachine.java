@@ -81,17 +81,17 @@ public final class LeaseStateMachine {
                 idAllocator.lastEpoch(),
                 idAllocator.lastHandle(),
                 idAllocator.lastNonce(),
-                idAllocator.lostEpochs(),
+                idAllocator.possiblyGrantedEpochs(),
                 snapshots);
     }
 
     /**
      * Starts a snapshot that is created while the state continues to change. The caller must end it.
      *
-     * @param form encoder of the pools
+     * @param encoder encoder of the pools
      */
-    public IncrementalSnapshot beginSnapshot(Function<PoolSnapshot, byte[]> form) {
-        return pools.beginSnapshot(snapshot(List.of()), form);
+    public IncrementalSnapshot beginSnapshot(Function<PoolSnapshot, byte[]> encoder) {
+        return pools.beginSnapshot(snapshot(List.of()), encoder);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class LeaseStateMachine {
         return apply(entryTimestamp, commands, changes, RenewalListener.UNMEASURED);
     }
 
-    /** Applies one log entry, and reports each renewal to {@code renewals}. */
+    /** Applies one log entry, and reports each renewal to {@code renewalListener}. */
     public List<CommandResult> apply(
             EntryTimestamp entryTimestamp,
             List<Command> commands,
@@ -116,11 +116,11 @@ public final class LeaseStateMachine {
         ApplyContext context =
                 new ApplyContext(time, entryTimestamp.wallMillis(), idAllocator, changes, renewalListener);
         pools.applyDue(context);
-        CommandProcessor rules = new CommandProcessor(context, pools);
+        CommandProcessor processor = new CommandProcessor(context, pools);
         List<CommandResult> commandResults = new ArrayList<>(commands.size());
         for (Command command : commands) {
             checkIns += command instanceof Command.Renewal || command instanceof Command.CheckIn ? 1 : 0;
-            commandResults.add(rules.process(command));
+            commandResults.add(processor.process(command));
         }
         return commandResults;
     }
@@ -279,7 +279,8 @@ public final class LeaseStateMachine {
      * Timestamp of a log entry, taken from the leader's clocks when the entry was completed.
      *
      * @param time cluster time, below {@link #LIMIT_MILLIS}; used by all rules
-     * @param wallMillis wall clock in milliseconds since 1970; for display, not used by any rule
+     * @param wallMillis wall clock in milliseconds since 1970; for display, and to convert the time of a scheduled
+     *     switchover
      */
     public record EntryTimestamp(ClusterTime time, long wallMillis) {
 
@@ -374,13 +375,13 @@ public final class LeaseStateMachine {
          * @param pools in order of name
          */
         IncrementalSnapshot(
-                StateSnapshot frame,
+                StateSnapshot header,
                 Collection<Pool> pools,
-                Function<PoolSnapshot, byte[]> form,
+                Function<PoolSnapshot, byte[]> encoder,
                 Collection<IncrementalSnapshot> open) {
-            this.header = frame;
+            this.header = header;
             this.pools = pools.toArray(Pool[]::new);
-            this.encoder = form;
+            this.encoder = encoder;
             this.encodedEarly = new byte[this.pools.length][];
             this.open = open;
             open.add(this);

@@ -4,7 +4,7 @@ import dev.coordinator.server.lease.StateSnapshot.ScheduledSwitchover;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Operation that an operator requests for a pool. All are idempotent. */
+/** Operation that an operator requests for a pool. */
 public sealed interface Operation {
 
     /**

@@ -315,7 +315,7 @@ final class OperationProcessor {
                 : evict(known.get(), evict.incarnation()).orElseGet(this::accepted);
     }
 
-    /** Ends the current run, if it is the named one or none is named; returns the refusal if another run is current. */
+    /** Ends the current run, if it is the named one or none is named; returns the rejection if another run is current. */
     private Optional<CommandResult> evict(Instance instance, Optional<IncarnationId> requested) {
         IncarnationId run = requested.orElse(instance.incarnation());
         if (!run.equals(instance.incarnation())) {

@@ -155,11 +155,11 @@ public record PoolSettings(
                         "at least 3 check_in_interval_ms = " + 3 * interval,
                         Long.toString(settings.leaseTtlMillis())));
             }
-            long mostMargin = ttl - minValidMillis(interval);
-            if (mostMargin > 0 && settings.safetyMarginMillis() > mostMargin) {
+            long maxMargin = ttl - minValidMillis(interval);
+            if (maxMargin > 0 && settings.safetyMarginMillis() > maxMargin) {
                 found.add(new Violation(
                         "safety_margin_ms",
-                        "at most lease_ttl_ms - 1.5 check_in_interval_ms = " + mostMargin,
+                        "at most lease_ttl_ms - 1.5 check_in_interval_ms = " + maxMargin,
                         Long.toString(settings.safetyMarginMillis())));
             }
             if (ttl < MAX_RETENTION && settings.retentionMillis() <= ttl) {

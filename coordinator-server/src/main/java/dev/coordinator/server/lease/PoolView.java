@@ -57,14 +57,14 @@ public record PoolView(
         int live = 0;
         int successors = 0;
         int losses = 0;
-        int mostOfOne = 0;
+        int maxInstanceLosses = 0;
         List<InstanceView> notable = new ArrayList<>();
         for (Instance instance : pool.instances()) {
             live += instance.isLive() ? 1 : 0;
             successors += instance.isEligible() && !pool.isPrimary(instance.id()) ? 1 : 0;
             int ofOne = instance.recentLosses(now);
             losses += ofOne;
-            mostOfOne = Math.max(mostOfOne, ofOne);
+            maxInstanceLosses = Math.max(maxInstanceLosses, ofOne);
             if (notable.size() < MAX_NOTABLE && InstanceView.isNotable(instance, ofOne)) {
                 notable.add(InstanceView.of(instance, now));
             }
@@ -85,7 +85,7 @@ public record PoolView(
                 live,
                 successors,
                 losses,
-                mostOfOne,
+                maxInstanceLosses,
                 new Ranking(pool, now).nextInLine(),
                 notable,
                 pool.dualClaims(),
@@ -125,7 +125,7 @@ public record PoolView(
             Optional<Instance> instance = pool.instance(leaseGrant.primary());
             boolean isThere =
                     instance.isPresent() && instance.get().incarnation().equals(leaseGrant.incarnation());
-            InstanceAttributes instanceAttributes = isThere ? instance.get().attributes() : InstanceAttributes.PLAIN;
+            InstanceAttributes instanceAttributes = isThere ? instance.get().attributes() : InstanceAttributes.DEFAULT;
             return new PrimaryView(
                     leaseGrant.primary(),
                     leaseGrant.epoch(),

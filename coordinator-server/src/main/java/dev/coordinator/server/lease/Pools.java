@@ -108,8 +108,8 @@ final class Pools {
         }
     }
 
-    IncrementalSnapshot beginSnapshot(StateSnapshot frame, Function<PoolSnapshot, byte[]> form) {
-        return new IncrementalSnapshot(frame, byName.values(), form, snapshots);
+    IncrementalSnapshot beginSnapshot(StateSnapshot frame, Function<PoolSnapshot, byte[]> encoder) {
+        return new IncrementalSnapshot(frame, byName.values(), encoder, snapshots);
     }
 
     /** Pools in order of name, starting with {@code prefix} or after {@code last}, whichever is later. */
@@ -142,16 +142,16 @@ final class Pools {
     static final class DeadlineQueue {
 
         /** Number of outdated entries that are always tolerated, regardless of the number of pools. */
-        private static final int MAX_OLD_PLACES = 16;
+        private static final int MAX_STALE_ENTRIES = 16;
 
         private final PriorityQueue<PoolDeadline> entries = new PriorityQueue<>();
-        private int filed;
+        private int scheduledPools;
 
         /** Schedules {@code pool} for {@code due} or earlier. */
         void schedule(Pool pool, ClusterTime due) {
             PoolDeadline before = pool.deadlineEntry();
             if (before == null ? !due.equals(ClusterTime.NEVER) : before.when.isAfter(due)) {
-                filed += before == null ? 1 : 0;
+                scheduledPools += before == null ? 1 : 0;
                 PoolDeadline entry = new PoolDeadline(due, pool);
                 pool.setDeadlineEntry(entry);
                 entries.add(entry);
@@ -164,7 +164,7 @@ final class Pools {
          * instances.
          */
         private void removeStaleEntries() {
-            if (entries.size() > 2 * filed + MAX_OLD_PLACES) {
+            if (entries.size() > 2 * scheduledPools + MAX_STALE_ENTRIES) {
                 entries.removeIf(entry -> !isCurrent(entry));
             }
         }
@@ -175,7 +175,7 @@ final class Pools {
         }
 
         void remove(Pool pool) {
-            filed -= pool.deadlineEntry() == null ? 0 : 1;
+            scheduledPools -= pool.deadlineEntry() == null ? 0 : 1;
             pool.setDeadlineEntry(null);
         }
 

@@ -24,7 +24,7 @@ public enum RulesVersion {
     }
 
     /** Highest version that this release supports. */
-    public static int newest() {
+    public static int latestNumber() {
         return latest().number;
     }
 
@@ -44,7 +44,7 @@ public enum RulesVersion {
             }
         }
         throw new IllegalArgumentException(
-                "this release supports versions 1 to " + newest() + " of the lease rules, not version " + number);
+                "this release supports versions 1 to " + latestNumber() + " of the lease rules, not version " + number);
     }
 
     public int number() {

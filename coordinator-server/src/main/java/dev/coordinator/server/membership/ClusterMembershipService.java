@@ -97,7 +97,8 @@ public final class ClusterMembershipService {
                     MembershipRejection.OTHER_NODE_THERE,
                     "the node at " + raft + " is " + found.get().node() + ", not " + id);
         } else {
-            ClusterMember clusterMember = new ClusterMember(id, found.get().folder(), api, raft, MemberState.JOINING);
+            ClusterMember clusterMember =
+                    new ClusterMember(id, found.get().storageId(), api, raft, MemberState.JOINING);
             propose(
                     rosterHolder.replicated(),
                     new NodeChange(NodeChange.Kind.ADDED, clusterMember, requester),

@@ -43,7 +43,7 @@ public final class LeaderCandidates {
 
     private void nodeInfoReceived(ClusterMember candidate, Optional<NodeInfo> found) {
         Optional<NodeInfo> same = found.filter(
-                info -> info.node().equals(candidate.id()) && info.folder().equals(candidate.storageId()));
+                info -> info.node().equals(candidate.id()) && info.storageId().equals(candidate.storageId()));
         if (same.isEmpty()) {
             unavailable.put(candidate.id(), found.isEmpty() ? "does not respond" : "was replaced by another node");
         } else if (same.get().draining()) {

@@ -37,17 +37,17 @@ final class LogDivergenceDetector {
     private static final Logger LOG = LoggerFactory.getLogger(LogDivergenceDetector.class);
 
     private final LogChecksumHistory own;
-    private final Consumer<String> whenContradicted;
+    private final Consumer<String> onDiverged;
     private final Map<NodeId, LogChecksum> reported = new HashMap<>();
     private final Set<NodeId> answering = new HashSet<>();
     private final Map<NodeId, Long> differences = new TreeMap<>();
     private long version;
     private boolean isDiverged;
 
-    /** @param whenContradicted called once, with the reason, if this node must stop */
-    LogDivergenceDetector(LogChecksumHistory own, Consumer<String> whenContradicted) {
+    /** @param onDiverged called once, with the reason, if this node must stop */
+    LogDivergenceDetector(LogChecksumHistory own, Consumer<String> onDiverged) {
         this.own = own;
-        this.whenContradicted = whenContradicted;
+        this.onDiverged = onDiverged;
     }
 
     /** Records that the node did not respond. */
@@ -129,7 +129,7 @@ final class LogDivergenceDetector {
     private void reportDivergence(List<NodeId> others) {
         if (!isDiverged) {
             isDiverged = true;
-            whenContradicted.accept("this node has applied other log entries than the majority ("
+            onDiverged.accept("this node has applied other log entries than the majority ("
                     + others.stream().map(NodeId::value).collect(Collectors.joining(", "))
                     + "): a disk was reset to an older state or has lost writes");
         }

@@ -213,7 +213,7 @@ public final class MembershipReconciler {
                 found -> executor.execute(() -> {
                     Optional<NodeInfo> same =
                             found.filter(nodeInfo -> nodeInfo.node().equals(clusterMember.id())
-                                    && nodeInfo.folder().equals(clusterMember.storageId()));
+                                    && nodeInfo.storageId().equals(clusterMember.storageId()));
                     reportProgress(
                             clusterMember.id(),
                             same.map(NodeInfo::lastLogIndex).orElse(lastKnownLogIndex(clusterMember.id())),

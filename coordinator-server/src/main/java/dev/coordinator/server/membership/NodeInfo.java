@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Info that a node reports about itself on its raft port.
  *
- * @param folder number of its data directory
+ * @param storageId number of its data directory
  * @param lastLogIndex the last log entry that it has stored; 0 if there is none yet
  * @param draining whether it is being drained, and does not stand for election
  * @param applied checksum of the log entries that it has applied; empty if its release does not report it
@@ -17,19 +17,19 @@ import java.util.Optional;
  */
 public record NodeInfo(
         NodeId node,
-        StorageId folder,
+        StorageId storageId,
         long lastLogIndex,
         boolean draining,
         Optional<LogChecksum> applied,
         int newestRules) {
 
     /** For a node of an older release, which reports no more. */
-    public NodeInfo(NodeId node, StorageId folder, long lastLogIndex, boolean draining) {
-        this(node, folder, lastLogIndex, draining, Optional.empty(), 1);
+    public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
+        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1);
     }
 
     /** For a node of this release. */
-    public NodeInfo(NodeId node, StorageId folder, long lastLogIndex, boolean draining, LogChecksum applied) {
-        this(node, folder, lastLogIndex, draining, Optional.of(applied), RulesVersion.newest());
+    public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
+        this(node, storageId, lastLogIndex, draining, Optional.of(applied), RulesVersion.latestNumber());
     }
 }

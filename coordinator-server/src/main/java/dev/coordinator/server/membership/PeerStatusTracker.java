@@ -57,7 +57,7 @@ public final class PeerStatusTracker {
      * @param committed the last log entry that this node knows to be committed
      * @param nanos a monotonic clock
      * @param applied checksum of the log that this node has applied
-     * @param whenContradicted called once, with the reason, if a majority has applied another log: then this node must
+     * @param onDiverged called once, with the reason, if a majority has applied another log: then this node must
      *     stop
      */
     public PeerStatusTracker(
@@ -67,13 +67,13 @@ public final class PeerStatusTracker {
             LongSupplier committed,
             LongSupplier nanos,
             LogChecksumHistory applied,
-            Consumer<String> whenContradicted) {
+            Consumer<String> onDiverged) {
         this.self = self;
         this.rosterHolder = rosterHolder;
         this.voterConfiguration = voterConfiguration;
         this.committed = committed;
         this.nanos = nanos;
-        this.divergenceDetector = new LogDivergenceDetector(applied, whenContradicted);
+        this.divergenceDetector = new LogDivergenceDetector(applied, onDiverged);
         this.lastRound = new AtomicLong(nanos.getAsLong() - INTERVAL_NANOS);
     }
 
@@ -166,7 +166,7 @@ public final class PeerStatusTracker {
 
     /** Empty for a node on another data directory: it is not the voter in the roster. */
     private static Optional<LogChecksum> checksum(ClusterMember clusterMember, Optional<NodeInfo> found) {
-        return found.filter(info -> info.folder().equals(clusterMember.storageId()))
+        return found.filter(info -> info.storageId().equals(clusterMember.storageId()))
                 .flatMap(NodeInfo::applied);
     }
 }

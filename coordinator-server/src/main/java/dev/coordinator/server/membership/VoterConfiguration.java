@@ -45,22 +45,22 @@ public interface VoterConfiguration {
     /**
      * The voters by JRaft's configuration, and which of them the leader reaches.
      *
-     * @param folders data directory number of each voter, by node
+     * @param storageIds data directory number of each voter, by node
      * @param reachable the reachable voters, the leader itself included
      */
-    public record VoterView(Map<NodeId, StorageId> folders, Set<NodeId> reachable) {
+    public record VoterView(Map<NodeId, StorageId> storageIds, Set<NodeId> reachable) {
 
         public VoterView {
-            folders = Map.copyOf(folders);
+            storageIds = Map.copyOf(storageIds);
             reachable = Set.copyOf(reachable);
         }
 
         int size() {
-            return folders.size();
+            return storageIds.size();
         }
 
         boolean contains(ClusterMember clusterMember) {
-            return clusterMember.storageId().equals(folders.get(clusterMember.id()));
+            return clusterMember.storageId().equals(storageIds.get(clusterMember.id()));
         }
 
         /** Whether the reachable voters are a quorum after a reachable node is added. */
@@ -90,7 +90,7 @@ public interface VoterConfiguration {
 
         /** For a message: "2 of 3 voters are reachable (not: n3)". */
         String describe() {
-            Map<NodeId, StorageId> unreachable = new TreeMap<>(folders);
+            Map<NodeId, StorageId> unreachable = new TreeMap<>(storageIds);
             reachable.forEach(unreachable::remove);
             String text = reachable.size() + " of " + size() + " voters are reachable";
             return unreachable.isEmpty() ? text : text + " (not: " + String.join(", ", names(unreachable)) + ")";

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates access control and audit trail from the configuration. */
+/** Creates access control and audit log from the configuration. */
 final class AccessFactory {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessFactory.class);
@@ -25,13 +25,14 @@ final class AccessFactory {
     private AccessFactory() {}
 
     /**
-     * Reads the access file, if there is one, and checks that the audit trail can be written.
+     * Reads the access file, if there is one, and checks that the audit log can be written.
      *
-     * @param lines writes it, one task after the other; rejects tasks when its queue is full
+     * @param writer writes the audit log, one task after the other; rejects tasks when its queue is full
      * @throws IOException if either fails, with all errors and their places
      */
-    static ApiSecurity open(NodeConfiguration configuration, AccessMetrics metrics, Executor lines) throws IOException {
-        AuditLog audit = AuditLog.open(configuration.log().auditFile(), lines, metrics::recordLostAuditLine);
+    static ApiSecurity open(NodeConfiguration configuration, AccessMetrics metrics, Executor writer)
+            throws IOException {
+        AuditLog audit = AuditLog.open(configuration.log().auditFile(), writer, metrics::recordLostAuditLine);
         return new ApiSecurity(
                 rules(configuration, metrics), audit, metrics::recordLimitReached, metrics::recordFailedHandshake);
     }

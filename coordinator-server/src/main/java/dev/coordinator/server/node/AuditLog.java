@@ -18,7 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writer of the audit trail, one line per entry. Requests don't wait for it: lines that don't fit into the queue are counted. */
+/** Writer of the audit log, one line per entry. Requests don't wait for it: lines that don't fit into the queue are counted. */
 final class AuditLog implements Audit {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.coordinator.audit");

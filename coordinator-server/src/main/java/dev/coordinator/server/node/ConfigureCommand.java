@@ -61,7 +61,7 @@ final class ConfigureCommand implements Callable<Integer> {
     private static final int CLUSTER_ID_BYTES = 16;
 
     /** The file that the systemd unit names. */
-    private static final Path OF_SERVICE = Path.of("/etc/coordinator/coordinator.yaml");
+    private static final Path DEFAULT_CONFIG_FILE = Path.of("/etc/coordinator/coordinator.yaml");
 
     @CommandLine.Option(names = "--node", required = true, paramLabel = "ID", description = "Id of this node.")
     private String node = "";
@@ -89,8 +89,8 @@ final class ConfigureCommand implements Callable<Integer> {
 
     @CommandLine.Option(
             names = "--http",
-            description = "Also serve HTTP, on port " + ConfigurationLoader.DEV_HTTP_PORT + " of the node's address:"
-                    + " for clients without gRPC, the web console and metrics.")
+            description = "Also serve HTTP, on port " + ConfigurationLoader.DEFAULT_HTTP_PORT
+                    + " of the node's address:" + " for clients without gRPC, the web console and metrics.")
     private boolean http;
 
     @CommandLine.Option(
@@ -111,7 +111,7 @@ final class ConfigureCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             description = "File to write. Default: ${DEFAULT-VALUE}.")
-    private Path file = OF_SERVICE;
+    private Path file = DEFAULT_CONFIG_FILE;
 
     @CommandLine.Option(
             names = "--data",
@@ -130,10 +130,10 @@ final class ConfigureCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
-        Path written = file.toAbsolutePath();
-        boolean replaces = Files.exists(written) && !isAsInstalled(written);
+        Path configFile = file.toAbsolutePath();
+        boolean replaces = Files.exists(configFile) && !isAsInstalled(configFile);
         if (replaces && !overwrite) {
-            throw usage(written + " exists. To replace it, use --overwrite.");
+            throw usage(configFile + " exists. To replace it, use --overwrite.");
         }
         Path directory = (data == null ? Path.of("/var/lib/coordinator", node) : data).toAbsolutePath();
         NodeUser user = NodeUser.ofDataDirectory(directory);
@@ -142,7 +142,7 @@ final class ConfigureCommand implements Callable<Integer> {
             requireCertificates(given.get());
         }
         List<ClusterNode> nodes = nodes();
-        Path configuration = Objects.requireNonNull(written.getParent());
+        Path configuration = Objects.requireNonNull(configFile.getParent());
         Path rules = configuration.resolve("access.yaml");
         if (access != null) {
             AccessFactory.requireFile(access);
@@ -150,12 +150,12 @@ final class ConfigureCommand implements Callable<Integer> {
                 throw usage(rules + " exists, with other rules than --access. To replace it, use --overwrite.");
             }
         }
-        ConfigurationText text = replaces ? ConfigurationText.of(written) : new ConfigurationText();
+        ConfigurationText text = replaces ? ConfigurationText.of(configFile) : new ConfigurationText();
         setNode(text, directory, clusterId(nodes, given), nodes);
         given.ifPresent(folder -> setTls(text, folder));
 
         createDirectory(configuration);
-        int status = createData(text, written.resolveSibling(written.getFileName() + ".new"));
+        int status = createData(text, configFile.resolveSibling(configFile.getFileName() + ".new"));
         if (status != ServerExitStatus.OK) {
             return status;
         }
@@ -174,14 +174,14 @@ final class ConfigureCommand implements Callable<Integer> {
         }
         byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
         if (!replaces) {
-            NodeUser.write(written, content, "rw-r--r--");
-        } else if (keepPrevious("configuration, with its comments,", written, content)) {
-            NodeUser.rewrite(written, content);
+            NodeUser.write(configFile, content, "rw-r--r--");
+        } else if (keepPrevious("configuration, with its comments,", configFile, content)) {
+            NodeUser.rewrite(configFile, content);
         }
-        String start = written.equals(OF_SERVICE)
+        String start = configFile.equals(DEFAULT_CONFIG_FILE)
                 ? "systemctl restart coordinator-server"
-                : "coordinator-server --config " + written;
-        spec.commandLine().getOut().printf("Wrote %s%nStart the node: %s%n", written, start);
+                : "coordinator-server --config " + configFile;
+        spec.commandLine().getOut().printf("Wrote %s%nStart the node: %s%n", configFile, start);
         return ServerExitStatus.OK;
     }
 
@@ -193,7 +193,7 @@ final class ConfigureCommand implements Callable<Integer> {
         if (http) {
             nodes.stream()
                     .filter(each -> each.id().equals(node))
-                    .map(self -> new HostPort(self.api().host(), ConfigurationLoader.DEV_HTTP_PORT))
+                    .map(self -> new HostPort(self.api().host(), ConfigurationLoader.DEFAULT_HTTP_PORT))
                     .forEach(listen -> text.set("http.listen", listen));
         }
         if (insecure) {
@@ -239,10 +239,10 @@ final class ConfigureCommand implements Callable<Integer> {
     }
 
     /** Whether the file is still the one of the Linux packages. */
-    private static boolean isAsInstalled(Path written) throws IOException {
+    private static boolean isAsInstalled(Path configFile) throws IOException {
         try (InputStream installed =
                 Objects.requireNonNull(ConfigureCommand.class.getResourceAsStream("single-node.yaml"))) {
-            return Arrays.equals(installed.readAllBytes(), Files.readAllBytes(written));
+            return Arrays.equals(installed.readAllBytes(), Files.readAllBytes(configFile));
         }
     }
 
@@ -260,7 +260,7 @@ final class ConfigureCommand implements Callable<Integer> {
             int sign = each.indexOf('=');
             String host = each.substring(sign + 1);
             HostPort api = HostPort.parse(host)
-                    .or(() -> HostPort.parse(host + ":" + ConfigurationLoader.DEV_API_PORT))
+                    .or(() -> HostPort.parse(host + ":" + ConfigurationLoader.DEFAULT_API_PORT))
                     .filter(any -> sign > 0)
                     .orElseThrow(() -> usage("--cluster: must be ID=HOST or ID=HOST:PORT, not " + each));
             try {

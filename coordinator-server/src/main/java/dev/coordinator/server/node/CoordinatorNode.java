@@ -145,13 +145,13 @@ final class CoordinatorNode implements AutoCloseable {
                         log::status,
                         threads.membership());
                 MembershipReconciler membershipReconciler =
-                        reconciliation(apiServerConfig.self(), rosterHolder, commandPipeline, log);
+                        membershipReconciler(apiServerConfig.self(), rosterHolder, commandPipeline, log);
                 ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), System::nanoTime);
-                LocalNodeStatus self = thisNode(
+                LocalNodeStatus self = localNodeStatus(
                         apiServerConfig.self(),
                         log,
                         clusterMembershipService,
-                        taker -> nodeMetrics.text(reads, taker),
+                        callback -> nodeMetrics.text(reads, callback),
                         tls);
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
                 PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
@@ -230,7 +230,7 @@ final class CoordinatorNode implements AutoCloseable {
             api.reauthorizeStreams();
         }
 
-        private MembershipReconciler reconciliation(
+        private MembershipReconciler membershipReconciler(
                 NodeId self, RosterHolder rosterHolder, CommandPipeline commandPipeline, RaftNode log) {
             return new MembershipReconciler(
                     self,
@@ -271,7 +271,7 @@ final class CoordinatorNode implements AutoCloseable {
                     log::stopDiverged);
         }
 
-        private LocalNodeStatus thisNode(
+        private LocalNodeStatus localNodeStatus(
                 NodeId self,
                 RaftNode log,
                 ClusterMembershipService clusterMembershipService,

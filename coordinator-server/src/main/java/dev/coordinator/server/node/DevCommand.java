@@ -42,16 +42,16 @@ final class DevCommand implements Callable<Integer> {
     private @Nullable Path data;
 
     @CommandLine.Option(names = "--api-port", paramLabel = "PORT", description = "Default: ${DEFAULT-VALUE}.")
-    private int apiPort = ConfigurationLoader.DEV_API_PORT;
+    private int apiPort = ConfigurationLoader.DEFAULT_API_PORT;
 
     @CommandLine.Option(
             names = "--http-port",
             paramLabel = "PORT",
             description = "For HTTP; 0 turns it off. Default: ${DEFAULT-VALUE}.")
-    private int httpPort = ConfigurationLoader.DEV_HTTP_PORT;
+    private int httpPort = ConfigurationLoader.DEFAULT_HTTP_PORT;
 
     @CommandLine.Option(names = "--raft-port", paramLabel = "PORT", description = "Default: ${DEFAULT-VALUE}.")
-    private int raftPort = ConfigurationLoader.DEV_RAFT_PORT;
+    private int raftPort = ConfigurationLoader.DEFAULT_RAFT_PORT;
 
     @CommandLine.Option(names = "--dns-port", paramLabel = "PORT", description = "For DNS. Default: off.")
     private int dnsPort;

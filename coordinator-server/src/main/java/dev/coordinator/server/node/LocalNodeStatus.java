@@ -44,11 +44,11 @@ final class LocalNodeStatus implements LocalNode {
     private final DrainLeadershipTransfer drainLeadershipTransfer;
     private final Consumer<Consumer<String>> metrics;
     private final Executor executor;
-    private final AtomicBoolean reviewQueued = new AtomicBoolean();
+    private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile DiskSpace diskSpace = new DiskSpace(0, 0);
 
     /** Belongs to the executor's thread. */
-    private int reviews;
+    private int ticks;
 
     /**
      * Uses the parts of a running node.
@@ -91,10 +91,10 @@ final class LocalNodeStatus implements LocalNode {
 
     /** Refreshes the status; call it ten times a second. */
     void tick() {
-        if (reviewQueued.compareAndSet(false, true)) {
+        if (tickQueued.compareAndSet(false, true)) {
             executor.execute(() -> {
-                reviewQueued.set(false);
-                if (reviews++ % TICKS_PER_DISK_CHECK == 0) {
+                tickQueued.set(false);
+                if (ticks++ % TICKS_PER_DISK_CHECK == 0) {
                     diskSpace = readDiskSpace();
                 }
                 log.tick();
@@ -138,8 +138,8 @@ final class LocalNodeStatus implements LocalNode {
     }
 
     @Override
-    public void metrics(Consumer<String> taker) {
-        metrics.accept(taker);
+    public void metrics(Consumer<String> callback) {
+        metrics.accept(callback);
     }
 
     @Override
@@ -163,7 +163,8 @@ final class LocalNodeStatus implements LocalNode {
                     node.logWrites().max().toNanos() / NANOS_PER_SECOND,
                     reachableVoters(),
                     certificates.stream()
-                            .collect(Collectors.toMap(CertificateStatus::listener, NodeStatusCollector::ends)),
+                            .collect(Collectors.toMap(
+                                    CertificateStatus::listener, NodeStatusCollector::earliestExpirySeconds)),
                     certificates.stream()
                             .collect(Collectors.toMap(
                                     CertificateStatus::listener,
@@ -188,7 +189,7 @@ final class LocalNodeStatus implements LocalNode {
             return voters;
         }
 
-        private static long ends(CertificateStatus status) {
+        private static long earliestExpirySeconds(CertificateStatus status) {
             return Stream.concat(Stream.of(status.notAfter()), status.authoritiesNotAfter().stream())
                     .min(Instant::compareTo)
                     .orElseThrow()

@@ -22,8 +22,8 @@ final class NodeExecutors implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final long FILE_CHECK_MILLIS = 1_000;
 
-    private final List<Future<?>> reviews = new CopyOnWriteArrayList<>();
-    private final List<Runnable> endings = new CopyOnWriteArrayList<>();
+    private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
+    private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("timer"));
 
     /** Its queue is bounded by the command queue. */
@@ -39,7 +39,7 @@ final class NodeExecutors implements AutoCloseable {
             2, 2, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_READS), named("reads"));
 
     /** Writes log lines. */
-    private final ExecutorService lines = new ThreadPoolExecutor(
+    private final ExecutorService logWriter = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_LINES), named("lines"));
 
     private static ThreadFactory named(String name) {
@@ -50,26 +50,26 @@ final class NodeExecutors implements AutoCloseable {
         };
     }
 
-    /** Runs {@code review} every 100 ms. A failure is logged, and the next run follows. */
-    void every100Millis(Runnable review) {
-        every(TICK_MILLIS, review, timer);
+    /** Runs {@code task} every 100 ms. A failure is logged, and the next run follows. */
+    void every100Millis(Runnable task) {
+        every(TICK_MILLIS, task, timer);
     }
 
-    /** Runs {@code look} every second; it may wait for a disk. A failure is logged, and the next run follows. */
-    void everySecond(Runnable look) {
-        every(FILE_CHECK_MILLIS, look, files);
+    /** Runs {@code task} every second; it may wait for a disk. A failure is logged, and the next run follows. */
+    void everySecond(Runnable task) {
+        every(FILE_CHECK_MILLIS, task, files);
     }
 
     /** Runs {@code ending} when the threads stop. */
     void onClose(Runnable ending) {
-        endings.add(ending);
+        closeActions.add(ending);
     }
 
-    private void every(long millis, Runnable review, ScheduledExecutorService executor) {
-        reviews.add(executor.scheduleWithFixedDelay(
+    private void every(long millis, Runnable task, ScheduledExecutorService executor) {
+        periodicTasks.add(executor.scheduleWithFixedDelay(
                 () -> {
                     try {
-                        review.run();
+                        task.run();
                     } catch (RuntimeException failed) {
                         LOG.error("event=review-failed", failed);
                     }
@@ -96,18 +96,18 @@ final class NodeExecutors implements AutoCloseable {
     }
 
     ExecutorService logWriter() {
-        return lines;
+        return logWriter;
     }
 
     @Override
     public void close() {
-        reviews.forEach(review -> review.cancel(false));
-        endings.forEach(Runnable::run);
+        periodicTasks.forEach(task -> task.cancel(false));
+        closeActions.forEach(Runnable::run);
         timer.shutdownNow();
         files.shutdownNow();
         readers.shutdownNow();
         membership.shutdown();
-        lines.shutdown();
+        logWriter.shutdown();
         completions.shutdown();
     }
 }

@@ -46,8 +46,8 @@ final class NodeMetrics implements LogMetrics {
     }
 
     @Override
-    public void batchClosed(int commands, long gatheredNanos) {
-        metricsRegistry.batches().recordClosed(commands, gatheredNanos);
+    public void batchClosed(int commands, long queuedNanos) {
+        metricsRegistry.batches().recordClosed(commands, queuedNanos);
     }
 
     @Override
@@ -152,12 +152,12 @@ final class NodeMetrics implements LogMetrics {
      * its last count.
      */
     LocalRoute page(StateReader stateReader) {
-        return new LocalRoute("/metrics", (accept, taker) -> read(stateReader, () -> taker.accept(page(accept))));
+        return new LocalRoute("/metrics", (accept, callback) -> read(stateReader, () -> callback.accept(page(accept))));
     }
 
     /** The same text for the gRPC API. */
-    void text(StateReader stateReader, Consumer<String> taker) {
-        read(stateReader, () -> taker.accept(page("").body()));
+    void text(StateReader stateReader, Consumer<String> callback) {
+        read(stateReader, () -> callback.accept(page("").body()));
     }
 
     private void read(StateReader stateReader, Runnable then) {

@@ -50,13 +50,13 @@ final class NodeRunner {
      */
     int runUntilStopped(Preparation preparation, Runnable started, Runnable afterwards) throws Exception {
         Thread hook = new Thread(() -> stop(afterwards), "coordinator-shutdown");
-        if (!isTaken(() -> Runtime.getRuntime().addShutdownHook(hook))) {
+        if (!tryChangeShutdownHook(() -> Runtime.getRuntime().addShutdownHook(hook))) {
             return ServerExitStatus.OK;
         }
         try {
             start(preparation);
         } catch (IOException | RuntimeException failed) {
-            if (!isTaken(() -> Runtime.getRuntime().removeShutdownHook(hook))) {
+            if (!tryChangeShutdownHook(() -> Runtime.getRuntime().removeShutdownHook(hook))) {
                 return ServerExitStatus.OK;
             }
             afterwards.run();
@@ -66,10 +66,11 @@ final class NodeRunner {
                 "event=started node={} cluster={} api={} http={} raft={} version={}",
                 configuration.node().id(),
                 configuration.cluster().id(),
-                where(
+                listenAddresses(
                         Optional.of(configuration.api().listen()),
                         configuration.api().unix()),
-                where(configuration.http().listen(), configuration.http().unix()),
+                listenAddresses(
+                        configuration.http().listen(), configuration.http().unix()),
                 configuration.raft().listen(),
                 ServerVersion.current());
         started.run();
@@ -78,7 +79,7 @@ final class NodeRunner {
     }
 
     /** False if a signal is already ending the process: then the signal decides the exit status. */
-    private static boolean isTaken(Runnable change) {
+    private static boolean tryChangeShutdownHook(Runnable change) {
         try {
             change.run();
             return true;
@@ -88,7 +89,7 @@ final class NodeRunner {
     }
 
     /** For example {@code 127.0.0.1:7400,unix:/run/coordinator/api.sock}. */
-    private static String where(Optional<HostPort> port, UnixSocket socket) {
+    private static String listenAddresses(Optional<HostPort> port, UnixSocket socket) {
         String both = Stream.concat(port.stream(), socket.path().map(path -> "unix:" + path).stream())
                 .map(Object::toString)
                 .collect(Collectors.joining(","));

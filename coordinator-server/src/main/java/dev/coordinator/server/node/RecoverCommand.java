@@ -183,7 +183,7 @@ final class RecoverCommand implements Callable<Integer> {
                 ServerVersion.current());
         RecoveredRoster nodes = new RecoveredRoster(
                 new NodeId(loaded.node().id()),
-                log.folder(),
+                log.storageId(),
                 logReplayer.nodes(),
                 ConfigurationMapper.roster(loaded),
                 logEnd.voters());

@@ -21,13 +21,13 @@ import java.util.Optional;
  * Nodes of a lost cluster, as one survivor knows them, and whether that survivor had a vote.
  *
  * @param self the survivor
- * @param folder of the survivor's data
+ * @param storageId of the survivor's data
  * @param logged nodes by its log; unwritten if the log names none
  * @param configured nodes by its configuration
  * @param voters voters and their data directories, by the last Raft configuration in its log; empty if there is none
  */
 record RecoveredRoster(
-        NodeId self, StorageId folder, RosterHistory logged, Roster configured, Map<NodeId, StorageId> voters) {
+        NodeId self, StorageId storageId, RosterHistory logged, Roster configured, Map<NodeId, StorageId> voters) {
 
     RecoveredRoster {
         voters = Map.copyOf(voters);
@@ -92,7 +92,7 @@ record RecoveredRoster(
         if (clusterMember.isPresent() && clusterMember.get().state() == MemberState.LEAVING) {
             return Optional.of("node " + self + " was removed from the cluster");
         }
-        if (votesOn.isPresent() && !votesOn.get().equals(folder)) {
+        if (votesOn.isPresent() && !votesOn.get().equals(storageId)) {
             return Optional.of("node " + self + " votes with another data directory");
         }
         if (votesOn.isEmpty() && (!voters.isEmpty() || clusterMember.isEmpty())) {

@@ -64,8 +64,8 @@ record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id
         return new Restore(stored, options, id);
     }
 
-    private static String digest(LoadedBackup stored, RestoreOptions options, long drawnMillis) {
-        return stored.confirmationCode(drawnMillis + " " + options.epochFloor() + " " + options.unsafeNow());
+    private static String digest(LoadedBackup stored, RestoreOptions options, long createdMillis) {
+        return stored.confirmationCode(createdMillis + " " + options.epochFloor() + " " + options.unsafeNow());
     }
 
     /**

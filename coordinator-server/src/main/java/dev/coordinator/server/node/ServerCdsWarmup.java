@@ -23,9 +23,9 @@ final class ServerCdsWarmup {
 
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration ONE_TRY = Duration.ofSeconds(5);
-    private static final Duration BETWEEN_TRIES = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private ServerCdsWarmup() {}
 
@@ -61,13 +61,13 @@ final class ServerCdsWarmup {
             configurations.add(configuration.toString());
         }
         configurations.forEach(ServerCdsWarmup::start);
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int node = 0; node < NODES; node++) {
             while (!answers(http.get(node), api.get(node))) {
                 if (System.nanoTime() - end > 0) {
-                    throw new IOException("no answer from node " + node + " within " + PATIENCE);
+                    throw new IOException("no answer from node " + node + " within " + TIMEOUT);
                 }
-                Thread.sleep(BETWEEN_TRIES.toMillis());
+                Thread.sleep(RETRY_DELAY.toMillis());
             }
         }
         System.exit(ServerExitStatus.OK);
@@ -143,10 +143,11 @@ final class ServerCdsWarmup {
         try {
             URL url = new URL("http://" + HOST + ":" + http + "/v1/pools/training/instances/a:checkIn");
             HttpURLConnection request = (HttpURLConnection) url.openConnection();
-            request.setConnectTimeout(Math.toIntExact(ONE_TRY.toMillis()));
-            request.setReadTimeout(Math.toIntExact(ONE_TRY.toMillis()));
+            request.setConnectTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
+            request.setReadTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
             request.setRequestMethod("POST");
-            return request.getResponseCode() == HttpURLConnection.HTTP_OK && WarmupCall.checkIn(HOST, api, ONE_TRY);
+            return request.getResponseCode() == HttpURLConnection.HTTP_OK
+                    && WarmupCall.checkIn(HOST, api, ATTEMPT_TIMEOUT);
         } catch (IOException notYet) {
             return false;
         }

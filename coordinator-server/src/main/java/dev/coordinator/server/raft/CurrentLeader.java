@@ -66,13 +66,13 @@ final class CurrentLeader {
     /**
      * Waits until another node than {@code self} leads.
      *
-     * @return whether that happened within {@code atMost} and before {@code hopeless} was true
+     * @return whether that happened within {@code atMost} and before {@code shouldAbort} was true
      */
-    synchronized boolean awaitOtherThan(PeerId self, Duration atMost, BooleanSupplier hopeless)
+    synchronized boolean awaitOtherThan(PeerId self, Duration atMost, BooleanSupplier shouldAbort)
             throws InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (leader.filter(other -> !other.equals(self)).isEmpty()) {
-            if (System.nanoTime() - end >= 0 || hopeless.getAsBoolean()) {
+            if (System.nanoTime() - end >= 0 || shouldAbort.getAsBoolean()) {
                 return false;
             }
             wait(POLL_MILLIS);

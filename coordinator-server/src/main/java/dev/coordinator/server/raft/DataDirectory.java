@@ -41,7 +41,7 @@ public final class DataDirectory implements Closeable {
 
     private final Path root;
     private final FileChannel lock;
-    private StorageId folder = StorageId.FIRST;
+    private StorageId storageId = StorageId.FIRST;
 
     private DataDirectory(Path root, FileChannel lock) {
         this.root = root;
@@ -53,8 +53,8 @@ public final class DataDirectory implements Closeable {
      *
      * @throws DataDirectoryException if the directory is not empty
      */
-    public static void join(Path root, String clusterId, NodeId node, StorageId folder) throws IOException {
-        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, folder), fresh -> {});
+    public static void join(Path root, String clusterId, NodeId node, StorageId storageId) throws IOException {
+        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, storageId), fresh -> {});
     }
 
     /**
@@ -165,8 +165,8 @@ public final class DataDirectory implements Closeable {
         return root.resolve("roster");
     }
 
-    StorageId folder() {
-        return folder;
+    StorageId storageId() {
+        return storageId;
     }
 
     /** Records that the node has run here: from now on a missing log is an error. */
@@ -271,7 +271,7 @@ public final class DataDirectory implements Closeable {
                             + node + " of cluster " + clusterId
                             + "; correct the configuration or the mount, and never edit the identity file");
         }
-        folder = found.folder();
+        storageId = found.storageId();
     }
 
     private void requireNotRetired() throws IOException {
@@ -317,10 +317,10 @@ public final class DataDirectory implements Closeable {
      * it.
      *
      * @param format version of the directory's format, above 0
-     * @param folder number of this data directory among those the node has had; the initial nodes of a cluster have the
+     * @param storageId number of this data directory among those the node has had; the initial nodes of a cluster have the
      *     first
      */
-    record DirectoryIdentity(int format, String clusterId, NodeId node, StorageId folder) {
+    record DirectoryIdentity(int format, String clusterId, NodeId node, StorageId storageId) {
 
         static final int FORMAT = 1;
 
@@ -330,7 +330,7 @@ public final class DataDirectory implements Closeable {
 
         byte[] toBytes() {
             String lines =
-                    "format=" + format + "\ncluster=" + clusterId + "\nnode=" + node + "\nfolder=" + folder + "\n";
+                    "format=" + format + "\ncluster=" + clusterId + "\nnode=" + node + "\nfolder=" + storageId + "\n";
             return DurableFiles.withChecksum(lines).getBytes(StandardCharsets.UTF_8);
         }
 

@@ -48,14 +48,14 @@ final class JRaftVoterConfiguration implements VoterConfiguration {
 
     private Optional<VoterView> currentVoters() {
         try {
-            Map<NodeId, StorageId> folders = new HashMap<>();
+            Map<NodeId, StorageId> storageIds = new HashMap<>();
             node.listPeers()
                     .forEach(peer -> PeerAddressResolver.nodeIdOf(peer)
-                            .ifPresent(name -> folders.put(name, PeerAddressResolver.folderOf(peer))));
+                            .ifPresent(name -> storageIds.put(name, PeerAddressResolver.storageIdOf(peer))));
             Set<NodeId> reachable = new HashSet<>();
             node.listAlivePeers()
                     .forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(reachable::add));
-            return Optional.of(new VoterView(folders, reachable));
+            return Optional.of(new VoterView(storageIds, reachable));
         } catch (IllegalStateException notLeader) {
             return Optional.empty();
         }

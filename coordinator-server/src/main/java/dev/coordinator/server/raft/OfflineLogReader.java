@@ -71,8 +71,8 @@ public final class OfflineLogReader implements Closeable {
     }
 
     /** Number of this data directory among those the node has had. */
-    public StorageId folder() {
-        return directory.folder();
+    public StorageId storageId() {
+        return directory.storageId();
     }
 
     /**
@@ -123,7 +123,7 @@ public final class OfflineLogReader implements Closeable {
     private static Map<NodeId, StorageId> voters(List<PeerId> peers) {
         Map<NodeId, StorageId> voters = new HashMap<>();
         peers.forEach(peer -> PeerAddressResolver.nodeIdOf(peer)
-                .ifPresent(name -> voters.put(name, PeerAddressResolver.folderOf(peer))));
+                .ifPresent(name -> voters.put(name, PeerAddressResolver.storageIdOf(peer))));
         return voters;
     }
 

@@ -28,8 +28,8 @@ final class PeerAddressResolver {
         this.rosterHolder = rosterHolder;
     }
 
-    static PeerId peerId(NodeId node, StorageId folder) {
-        return new PeerId(node.value(), folder.number());
+    static PeerId peerId(NodeId node, StorageId storageId) {
+        return new PeerId(node.value(), storageId.number());
     }
 
     static PeerId peerId(ClusterMember clusterMember) {
@@ -40,7 +40,7 @@ final class PeerAddressResolver {
         return peer.isEmpty() ? Optional.empty() : Optional.of(new NodeId(peer.getIp()));
     }
 
-    static StorageId folderOf(PeerId peer) {
+    static StorageId storageIdOf(PeerId peer) {
         return new StorageId(peer.getPort());
     }
 
@@ -61,7 +61,7 @@ final class PeerAddressResolver {
     Optional<ClusterMember> member(PeerId peer) {
         return nodeIdOf(peer)
                 .flatMap(name -> rosterHolder.current().member(name))
-                .filter(clusterMember -> clusterMember.storageId().equals(folderOf(peer)));
+                .filter(clusterMember -> clusterMember.storageId().equals(storageIdOf(peer)));
     }
 
     List<Endpoint> endpointsExcept(NodeId self) {

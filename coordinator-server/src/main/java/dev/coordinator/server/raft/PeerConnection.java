@@ -60,10 +60,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
      * @throws RemotingException if nothing was sent; then the callback is not called
      */
     void sendRequest(Object request, InvokeCallback callback, long timeoutMillis) throws RemotingException {
-        PeerRpc exchange = PeerRpc.ofRequest(request.getClass().getName());
+        PeerRpc rpc = PeerRpc.ofRequest(request.getClass().getName());
         int number = lastNumber.updateAndGet(last -> last == Integer.MAX_VALUE ? 1 : last + 1);
-        ByteBuf frame = encode(exchange, number, request);
-        send(new OutstandingRequest(number, frame, exchange, callback, timeoutMillis));
+        ByteBuf frame = encode(rpc, number, request);
+        send(new OutstandingRequest(number, frame, rpc, callback, timeoutMillis));
     }
 
     /** Sends a one-way message. It may be lost, and is rejected if the peer reads too slowly. */
@@ -76,9 +76,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** JRaft would give up a peer permanently if any other exception were thrown. */
-    private ByteBuf encode(PeerRpc exchange, int number, Object request) throws RemotingException {
+    private ByteBuf encode(PeerRpc rpc, int number, Object request) throws RemotingException {
         try {
-            return PeerFrameCodec.encode(channel.alloc(), exchange.number(), number, request);
+            return PeerFrameCodec.encode(channel.alloc(), rpc.number(), number, request);
         } catch (IllegalArgumentException | OutOfMemoryError tooMuch) {
             throw new RemotingException("can't encode the request: " + tooMuch.getMessage(), tooMuch);
         }
@@ -176,15 +176,15 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
         private final int number;
         private final ByteBuf frame;
-        private final PeerRpc exchange;
+        private final PeerRpc rpc;
         private final InvokeCallback callback;
         private final long timeoutMillis;
         private @Nullable Future<?> timer;
 
-        OutstandingRequest(int number, ByteBuf frame, PeerRpc exchange, InvokeCallback callback, long timeoutMillis) {
+        OutstandingRequest(int number, ByteBuf frame, PeerRpc rpc, InvokeCallback callback, long timeoutMillis) {
             this.number = number;
             this.frame = frame;
-            this.exchange = exchange;
+            this.rpc = rpc;
             this.callback = callback;
             this.timeoutMillis = timeoutMillis;
         }
@@ -194,13 +194,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             Object response;
             try {
                 response = kind == PeerFrameCodec.RESPONSE
-                        ? exchange.parseResponse(body.nioBuffer())
+                        ? rpc.parseResponse(body.nioBuffer())
                         : ErrorResponse.parseFrom(body.nioBuffer());
             } catch (InvalidProtocolBufferException unreadable) {
                 fail(unreadable);
                 return;
             }
-            if (exchange == PeerRpc.APPEND_ENTRIES) {
+            if (rpc == PeerRpc.APPEND_ENTRIES) {
                 callback.complete(response, null);
             } else {
                 runCallback(response, null);

@@ -76,11 +76,11 @@ enum PeerRpc {
 
     /** The call whose request has the named class. */
     static PeerRpc ofRequest(String request) {
-        PeerRpc exchange = BY_REQUEST.get(request);
-        if (exchange == null) {
+        PeerRpc rpc = BY_REQUEST.get(request);
+        if (rpc == null) {
             throw new IllegalArgumentException("no call between nodes has the request " + request);
         }
-        return exchange;
+        return rpc;
     }
 
     static Optional<PeerRpc> ofNumber(byte number) {

@@ -206,12 +206,12 @@ final class PeerServer implements RpcServer {
                 send(PeerFrameCodec.encodeEmpty(context.alloc(), PeerFrameCodec.RESPONSE, number));
                 return;
             }
-            PeerRpc exchange = PeerRpc.ofNumber(kind).orElseThrow(() -> unknownRequest(kind));
-            RpcProcessor<?> processor = processors.get(exchange);
+            PeerRpc rpc = PeerRpc.ofNumber(kind).orElseThrow(() -> unknownRequest(kind));
+            RpcProcessor<?> processor = processors.get(rpc);
             if (processor == null) {
                 throw unknownRequest(kind);
             }
-            dispatch(processor, exchange.parseRequest(frame.nioBuffer()), new IncomingRequest(this, number));
+            dispatch(processor, rpc.parseRequest(frame.nioBuffer()), new IncomingRequest(this, number));
         }
 
         private static InvalidProtocolBufferException unknownRequest(byte kind) {

@@ -94,7 +94,7 @@ public final class RaftNode implements ReplicatedLog {
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
         rosterFile = new RosterFile(directory.roster(), rosterHolder);
         name = settings.self();
-        self = PeerAddressResolver.peerId(name, directory.folder());
+        self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
         pending = new PendingEntries(fatalErrorLatch);
         storage = new VerifyingStorageFactory(fatalErrorLatch, meter);
@@ -181,7 +181,7 @@ public final class RaftNode implements ReplicatedLog {
 
     /** Whether this node waits to be added to a cluster: it was set up to join, and its log is empty. */
     public boolean isAwaitingJoin() {
-        return !directory.folder().equals(StorageId.FIRST) && status().lastLogIndex() == 0;
+        return !directory.storageId().equals(StorageId.FIRST) && status().lastLogIndex() == 0;
     }
 
     /**
@@ -251,7 +251,7 @@ public final class RaftNode implements ReplicatedLog {
     private NodeInfo nodeInfo() {
         return new NodeInfo(
                 name,
-                directory.folder(),
+                directory.storageId(),
                 status().lastLogIndex(),
                 draining,
                 stateMachine.checksum().latest());
@@ -336,7 +336,7 @@ public final class RaftNode implements ReplicatedLog {
     private void joinGroup(RaftNodeConfig settings, StartDiagnosis diagnosis) throws IOException {
         requireFreePort(settings.bind());
         rosterFile.load();
-        if (directory.folder().equals(StorageId.FIRST)) {
+        if (directory.storageId().equals(StorageId.FIRST)) {
             options.setInitialConf(
                     PeerAddressResolver.initialConfiguration(settings.members().keySet()));
         }

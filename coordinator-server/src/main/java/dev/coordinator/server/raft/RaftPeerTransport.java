@@ -191,12 +191,12 @@ final class RaftPeerTransport implements PeerTransport {
 
         @Override
         public void complete(@Nullable Object response, @Nullable Throwable failure) {
-            if (!(response instanceof PeerRpcResponse callback)) {
+            if (!(response instanceof PeerRpcResponse received)) {
                 reply.outcomeUnknown();
                 return;
             }
-            switch (callback.kind()) {
-                case HANDLED -> reply.responded(callback.body());
+            switch (received.kind()) {
+                case HANDLED -> reply.responded(received.body());
                 case REJECTED -> reply.notSent();
                 case FAILED -> reply.outcomeUnknown();
             }
@@ -321,7 +321,7 @@ final class RaftPeerTransport implements PeerTransport {
         static byte[] encode(NodeInfo nodeInfo) {
             List<String> fields = new ArrayList<>(List.of(
                     nodeInfo.node().value(),
-                    nodeInfo.folder().toString(),
+                    nodeInfo.storageId().toString(),
                     Long.toString(nodeInfo.lastLogIndex()),
                     nodeInfo.draining() ? DRAINING : READY));
             nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
@@ -343,7 +343,7 @@ final class RaftPeerTransport implements PeerTransport {
                                 .mapToInt(Integer::parseInt)
                                 .findFirst()
                                 .orElse(1)));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException notAnNodeInfo) {
+            } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
                 return Optional.empty();
             }
         }

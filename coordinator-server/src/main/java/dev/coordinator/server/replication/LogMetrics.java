@@ -17,9 +17,9 @@ public interface LogMetrics extends RenewalListener {
     /**
      * This node, the leader, has closed a batch.
      *
-     * @param gatheredNanos time since its first command was queued; 0 without commands
+     * @param queuedNanos time since its first command was queued; 0 without commands
      */
-    default void batchClosed(int commands, long gatheredNanos) {}
+    default void batchClosed(int commands, long queuedNanos) {}
 
     /**
      * A quorum has stored a batch of this node.

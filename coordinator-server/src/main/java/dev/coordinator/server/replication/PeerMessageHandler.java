@@ -166,11 +166,11 @@ final class PeerMessageHandler {
             this.remaining = size;
         }
 
-        CommandCallback callback(int place) {
+        CommandCallback callback(int position) {
             return new CommandCallback() {
                 @Override
                 public void completed(long index, CommandResult commandResult) {
-                    ResultCollector.this.completed(place, index, commandResult);
+                    ResultCollector.this.completed(position, index, commandResult);
                 }
 
                 @Override
@@ -180,8 +180,8 @@ final class PeerMessageHandler {
             };
         }
 
-        private synchronized void completed(int place, long index, CommandResult commandResult) {
-            commandResults.set(place, commandResult);
+        private synchronized void completed(int position, long index, CommandResult commandResult) {
+            commandResults.set(position, commandResult);
             logIndex = Math.max(logIndex, index);
             countDown();
         }

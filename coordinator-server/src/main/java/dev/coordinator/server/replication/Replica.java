@@ -134,9 +134,9 @@ public final class Replica implements ReplicatedStateMachine {
         stateLock.lock();
         try {
             IncrementalSnapshot pools = machine.beginSnapshot(SnapshotCodec::encodePool);
-            ReplicaSnapshot frame =
+            ReplicaSnapshot header =
                     new ReplicaSnapshot(pools.header(), rosterHolder.history(), outbox.snapshot(), keys.ring());
-            return new ReplicaSnapshotSource(stateLock, pools, frame);
+            return new ReplicaSnapshotSource(stateLock, pools, header);
         } finally {
             stateLock.unlock();
         }
@@ -202,18 +202,18 @@ public final class Replica implements ReplicatedStateMachine {
 
         private final Lock stateLock;
         private final IncrementalSnapshot pools;
-        private final ReplicaSnapshot frame;
+        private final ReplicaSnapshot header;
 
         /** @param stateLock the lock of the state, also held while {@code pools} are used */
-        ReplicaSnapshotSource(Lock stateLock, IncrementalSnapshot pools, ReplicaSnapshot frame) {
+        ReplicaSnapshotSource(Lock stateLock, IncrementalSnapshot pools, ReplicaSnapshot header) {
             this.stateLock = stateLock;
             this.pools = pools;
-            this.frame = frame;
+            this.header = header;
         }
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            SnapshotCodec.write(frame, pools.pools(), new PoolIterator(), out);
+            SnapshotCodec.write(header, pools.pools(), new PoolIterator(), out);
         }
 
         @Override

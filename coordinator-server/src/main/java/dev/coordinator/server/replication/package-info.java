@@ -6,7 +6,7 @@
  *
  * <p><b>May import</b> {@code replication.codec}, {@code signing}, {@code outbox}, {@code cluster} and {@code lease}.
  *
- * <p><b>Holds</b>
+ * <p><b>Invariants</b>
  * <ul>
  *   <li>a batch is timestamped after all of its commands were received, and timestamps never decrease in append order;
  *   <li>no caller receives a result before a quorum has committed the command and it has been applied (S4);

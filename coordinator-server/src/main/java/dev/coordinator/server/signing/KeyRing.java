@@ -78,24 +78,25 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
         return underWay ? this : new KeyRing(generation + 1, now, validAt(now));
     }
 
-    private KeyRing withProposed(ProposedKey offered, ClusterTime now, Roster nodes) {
+    private KeyRing withProposed(ProposedKey proposedKey, ClusterTime now, Roster nodes) {
         List<PublishedKey> present = validAt(now);
-        boolean stranger = nodes.isWritten() && nodes.member(offered.node()).isEmpty();
-        if (offered.generation() != generation || stranger) {
+        boolean isUnknownNode =
+                nodes.isWritten() && nodes.member(proposedKey.node()).isEmpty();
+        if (proposedKey.generation() != generation || isUnknownNode) {
             return this;
         }
-        if (present.stream().anyMatch(key -> key.proposed().key().equals(offered.key()))) {
-            return hasRejoined(offered.node(), present)
-                    ? new KeyRing(generation, rotatedAt, restored(offered, present))
+        if (present.stream().anyMatch(key -> key.proposed().key().equals(proposedKey.key()))) {
+            return hasRejoined(proposedKey.node(), present)
+                    ? new KeyRing(generation, rotatedAt, restored(proposedKey, present))
                     : this;
         }
         if (present.size() >= MAX_KEYS) {
             return this;
         }
         Stream<PublishedKey> before = present.stream()
-                .map(key -> key.proposed().node().equals(offered.node()) ? key.retiredAt(retirement(now)) : key);
+                .map(key -> key.proposed().node().equals(proposedKey.node()) ? key.retiredAt(retirement(now)) : key);
         List<PublishedKey> all = new ArrayList<>(before.toList());
-        all.add(new PublishedKey(offered, now, ClusterTime.NEVER));
+        all.add(new PublishedKey(proposedKey, now, ClusterTime.NEVER));
         return new KeyRing(generation, rotatedAt, all);
     }
 
@@ -106,10 +107,10 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
                 .allMatch(PublishedKey::isRetiring);
     }
 
-    private static List<PublishedKey> restored(ProposedKey offered, List<PublishedKey> present) {
+    private static List<PublishedKey> restored(ProposedKey proposedKey, List<PublishedKey> present) {
         return present.stream()
-                .map(key -> key.proposed().equals(offered)
-                        ? new PublishedKey(offered, key.since(), ClusterTime.NEVER)
+                .map(key -> key.proposed().equals(proposedKey)
+                        ? new PublishedKey(proposedKey, key.since(), ClusterTime.NEVER)
                         : key)
                 .toList();
     }

@@ -65,12 +65,12 @@ public final class SigningKeyStore {
     public SigningKeyStore(
             NodeId self,
             Path file,
-            PublicKeyHolder rosterHolder,
+            PublicKeyHolder publicKeys,
             Supplier<ClusterTime> clock,
             Consumer<ProposedKey> publisher) {
         this.self = self;
         this.file = new SigningKeyFile(file);
-        this.publicKeys = rosterHolder;
+        this.publicKeys = publicKeys;
         this.clock = clock;
         this.publisher = publisher;
     }

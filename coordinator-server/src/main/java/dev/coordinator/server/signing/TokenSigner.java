@@ -51,15 +51,15 @@ public final class TokenSigner implements AutoCloseable {
     /**
      * Signs a token.
      *
-     * @param taker receives the token, once, on any thread; empty if this node has no published key or too many
+     * @param callback receives the token, once, on any thread; empty if this node has no published key or too many
      *     requests
      */
-    public void sign(FencingClaims claims, Consumer<Optional<String>> taker) {
+    public void sign(FencingClaims claims, Consumer<Optional<String>> callback) {
         try {
-            thread.execute(() -> taker.accept(signed(claims)));
+            thread.execute(() -> callback.accept(signed(claims)));
         } catch (RejectedExecutionException tooMuch) {
             meter.signed(SigningListener.SigningOutcome.OVERLOADED);
-            taker.accept(Optional.empty());
+            callback.accept(Optional.empty());
         }
     }
 

@@ -26,7 +26,7 @@ final class Subscription {
     private static final long NONE = -1;
 
     private final WatchHub hub;
-    private final ChangeBuffer ring;
+    private final ChangeBuffer buffer;
     private final WatchFilter filter;
     private final Watcher watcher;
     private Optional<InitialState> loadingState = Optional.empty();
@@ -39,9 +39,9 @@ final class Subscription {
     private int backlog;
     private boolean ended;
 
-    Subscription(WatchHub hub, ChangeBuffer ring, WatchFilter filter, Watcher watcher) {
+    Subscription(WatchHub hub, ChangeBuffer buffer, WatchFilter filter, Watcher watcher) {
         this.hub = hub;
-        this.ring = ring;
+        this.buffer = buffer;
         this.filter = filter;
         this.watcher = watcher;
     }
@@ -52,8 +52,8 @@ final class Subscription {
 
     void start(Optional<WatchCursor> cursor) {
         Optional<StreamPosition> streamPosition =
-                cursor.filter(hub::isOfThisCluster).map(WatchCursor::place);
-        if (streamPosition.isPresent() && ring.hasAllFrom(streamPosition.get())) {
+                cursor.filter(hub::isOfThisCluster).map(WatchCursor::position);
+        if (streamPosition.isPresent() && buffer.hasAllFrom(streamPosition.get())) {
             follow(streamPosition.get());
             sendAvailable();
         } else {
@@ -151,7 +151,7 @@ final class Subscription {
 
     private void finishInitialState(InitialState state) {
         StreamPosition from = StreamPosition.after(state.firstIndex());
-        if (!ring.hasAllFrom(from)) {
+        if (!buffer.hasAllFrom(from)) {
             handleMissedChanges(from);
             return;
         }
@@ -163,7 +163,7 @@ final class Subscription {
 
     private void follow(StreamPosition from) {
         next = from;
-        pending = ring.firstNumberFrom(from);
+        pending = buffer.firstNumberFrom(from);
         caughtUp = false;
         backlog = 0;
     }
@@ -178,12 +178,12 @@ final class Subscription {
                 hub.execute(this::sendAvailable);
                 return;
             } else {
-                Optional<BufferedChange> each = ring.get(pending);
+                Optional<BufferedChange> each = buffer.get(pending);
                 if (each.isPresent()) {
                     sendIfWanted(each.get());
                     pending++;
-                } else if (ring.hasAllFrom(next)) {
-                    pending = ring.firstNumberFrom(next);
+                } else if (buffer.hasAllFrom(next)) {
+                    pending = buffer.firstNumberFrom(next);
                 } else {
                     handleMissedChanges(next);
                     return;
@@ -223,7 +223,7 @@ final class Subscription {
     }
 
     private void handleMissedChanges(StreamPosition from) {
-        if (ring.isReplacedBySnapshot(from)) {
+        if (buffer.isReplacedBySnapshot(from)) {
             readState(true);
         } else {
             closeAsTooSlow();

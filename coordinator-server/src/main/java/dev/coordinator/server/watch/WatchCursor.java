@@ -43,7 +43,7 @@ public final class WatchCursor {
         return clusterId.equals(cluster);
     }
 
-    StreamPosition place() {
+    StreamPosition position() {
         return streamPosition;
     }
 

@@ -32,7 +32,7 @@ public final class WatchHub implements AutoCloseable {
 
     private final String clusterId;
     private final WatchLimits limits;
-    private final ChangeBuffer ring;
+    private final ChangeBuffer buffer;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
     private final AtomicInteger watches = new AtomicInteger();
     private final AtomicBoolean dispatchPending = new AtomicBoolean();
@@ -42,7 +42,7 @@ public final class WatchHub implements AutoCloseable {
     public WatchHub(String clusterId, WatchLimits limits) {
         this.clusterId = clusterId;
         this.limits = limits;
-        this.ring = new ChangeBuffer(limits.bufferedChanges());
+        this.buffer = new ChangeBuffer(limits.bufferedChanges());
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -55,7 +55,7 @@ public final class WatchHub implements AutoCloseable {
 
     /** Must be called for each log entry with changes, in log order and from one thread. Does not block. */
     public void applied(long logIndex, List<Change> changes) {
-        ring.append(logIndex, changes);
+        buffer.append(logIndex, changes);
         if (dispatchPending.compareAndSet(false, true)) {
             execute(this::dispatchAll);
         }
@@ -66,7 +66,7 @@ public final class WatchHub implements AutoCloseable {
      * {@link #applied}.
      */
     public void stateReplaced(long logIndex) {
-        ring.clear(logIndex);
+        buffer.clear(logIndex);
         execute(() -> subscriptions.all().forEach(each -> each.stateReplaced(logIndex)));
     }
 
@@ -86,7 +86,7 @@ public final class WatchHub implements AutoCloseable {
             watches.decrementAndGet();
             return Optional.empty();
         }
-        Subscription subscription = new Subscription(this, ring, filter, watcher);
+        Subscription subscription = new Subscription(this, buffer, filter, watcher);
         execute(() -> {
             subscriptions.add(subscription);
             subscription.start(cursor);
@@ -124,10 +124,10 @@ public final class WatchHub implements AutoCloseable {
 
     private void dispatchAll() {
         dispatchPending.set(false);
-        while (dispatched < ring.end()) {
+        while (dispatched < buffer.end()) {
             long number = dispatched;
             dispatched = number + 1;
-            ring.get(number)
+            buffer.get(number)
                     .ifPresentOrElse(
                             each -> subscriptions
                                     .matching(each.change().pool())

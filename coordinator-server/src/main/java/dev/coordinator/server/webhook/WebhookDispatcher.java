@@ -341,7 +341,7 @@ final class WebhookDispatcher {
     private void scheduleWakeup() {
         OptionalLong due = poolQueues.nextDue();
         long now = now();
-        boolean owes = missedUpTo.compareTo(missedNoticeSentUpTo) > 0 && !noticeInFlight;
+        boolean isNoticePending = missedUpTo.compareTo(missedNoticeSentUpTo) > 0 && !noticeInFlight;
         long wanted = Long.MAX_VALUE;
         if (poolQueues.isReady()) {
             wanted = now;
@@ -349,7 +349,7 @@ final class WebhookDispatcher {
         if (due.isPresent()) {
             wanted = Math.min(wanted, due.getAsLong());
         }
-        if (owes) {
+        if (isNoticePending) {
             wanted = Math.min(wanted, noticeDue);
         }
         boolean full = inFlight >= (breaker.isFailing() ? 1 : settings.maxInFlight());

@@ -38,7 +38,7 @@ final class AccessByCertificateTest {
     Path folder;
 
     private ListenerTls tls;
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
 
     @BeforeEach
     void start() throws IOException {
@@ -55,7 +55,7 @@ final class AccessByCertificateTest {
                         ClientAuth.OPTIONAL,
                         Optional.empty()),
                 InstantSource.system());
-        guarded = new GuardedNode(
+        guarded = new AccessControlledNode(
                 folder,
                 Optional.of(tls),
                 "certificates: [{match: \"DNS:*.orders.example\", name: \"${1}\"}]",

@@ -1,9 +1,9 @@
 package dev.coordinator.server.api;
 
-import static dev.coordinator.server.api.GuardedNode.GRANTS;
-import static dev.coordinator.server.api.GuardedNode.concat;
-import static dev.coordinator.server.api.GuardedNode.principal;
-import static dev.coordinator.server.api.GuardedNode.with;
+import static dev.coordinator.server.api.AccessControlledNode.GRANTS;
+import static dev.coordinator.server.api.AccessControlledNode.concat;
+import static dev.coordinator.server.api.AccessControlledNode.principal;
+import static dev.coordinator.server.api.AccessControlledNode.with;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.server.api.TestNode.info;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,11 +48,11 @@ final class AccessStreamsTest {
     @TempDir
     Path folder;
 
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
 
     @BeforeEach
     void start() throws IOException {
-        guarded = new GuardedNode(folder, with("a", "b", "reader", "ops"));
+        guarded = new AccessControlledNode(folder, with("a", "b", "reader", "ops"));
     }
 
     @AfterEach

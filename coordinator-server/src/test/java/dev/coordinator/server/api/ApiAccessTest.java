@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
-import static dev.coordinator.server.api.GuardedNode.concat;
-import static dev.coordinator.server.api.GuardedNode.with;
+import static dev.coordinator.server.api.AccessControlledNode.concat;
+import static dev.coordinator.server.api.AccessControlledNode.with;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.server.api.TestNode.info;
 import static dev.coordinator.server.api.TestNode.statusOf;
@@ -44,11 +44,11 @@ final class ApiAccessTest {
     @TempDir
     Path folder;
 
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
 
     @BeforeEach
     void start() throws IOException {
-        guarded = new GuardedNode(folder, with("a", "b", "reader", "ops", "admin"));
+        guarded = new AccessControlledNode(folder, with("a", "b", "reader", "ops", "admin"));
     }
 
     @AfterEach

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterUpgradeTest {
 
     private static final int OLD = 1;
-    private static final int NEW = RulesVersion.newest();
+    private static final int NEW = RulesVersion.latestNumber();
 
     private final ImmediateLog log = new ImmediateLog();
     private final TestNodes nodes = new TestNodes();
@@ -162,7 +162,7 @@ final class ClusterUpgradeTest {
     /** On a complete node, which doesn't know the other one yet. */
     @Test
     void onlyAdministratorsMayActivateThemAndItIsAudited(@TempDir Path folder) throws IOException {
-        try (GuardedNode node = new GuardedNode(folder, GuardedNode.with("ops", "admin"))) {
+        try (AccessControlledNode node = new AccessControlledNode(folder, AccessControlledNode.with("ops", "admin"))) {
             assertThat(statusOf(() -> finalizeAs(node, "ops")).getCode()).isEqualTo(Code.PERMISSION_DENIED.getNumber());
             assertRejected(statusOf(() -> finalizeAs(node, "admin")), Code.FAILED_PRECONDITION, "NOT_REACHED");
 
@@ -182,7 +182,7 @@ final class ClusterUpgradeTest {
         }
     }
 
-    private static FinalizeUpgradeResponse finalizeAs(GuardedNode node, String token) {
+    private static FinalizeUpgradeResponse finalizeAs(AccessControlledNode node, String token) {
         return ClusterUpgradeServiceGrpc.newBlockingStub(node.showing(token))
                 .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
     }

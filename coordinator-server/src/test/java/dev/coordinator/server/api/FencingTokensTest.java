@@ -54,12 +54,12 @@ final class FencingTokensTest {
     @TempDir
     Path folder;
 
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
     private HttpNode http;
 
     @BeforeEach
     void start() throws IOException {
-        guarded = new GuardedNode(folder, GuardedNode.with("a", "b", "reader", "ops", "admin"));
+        guarded = new AccessControlledNode(folder, AccessControlledNode.with("a", "b", "reader", "ops", "admin"));
         http = new HttpNode(guarded.node);
     }
 

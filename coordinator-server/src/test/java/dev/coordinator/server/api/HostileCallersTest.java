@@ -1,6 +1,6 @@
 package dev.coordinator.server.api;
 
-import static dev.coordinator.server.api.GuardedNode.principal;
+import static dev.coordinator.server.api.AccessControlledNode.principal;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.server.api.TestNode.info;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,13 +35,13 @@ final class HostileCallersTest {
     Path folder;
 
     private final TestTokenIssuer issuer = new TestTokenIssuer("k1");
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
     private HttpNode http;
 
     @BeforeEach
     void start() throws IOException {
         issuer.writeTo(folder.resolve("keys"));
-        guarded = new GuardedNode(folder, RULES);
+        guarded = new AccessControlledNode(folder, RULES);
         http = new HttpNode(guarded.node);
     }
 

@@ -1,6 +1,6 @@
 package dev.coordinator.server.api;
 
-import static dev.coordinator.server.api.GuardedNode.principal;
+import static dev.coordinator.server.api.AccessControlledNode.principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -31,12 +31,12 @@ final class HttpAccessTest {
     @TempDir
     Path folder;
 
-    private GuardedNode guarded;
+    private AccessControlledNode guarded;
     private HttpNode http;
 
     @BeforeEach
     void start() throws IOException {
-        guarded = new GuardedNode(folder, RULES);
+        guarded = new AccessControlledNode(folder, RULES);
         http = new HttpNode(guarded.node);
     }
 

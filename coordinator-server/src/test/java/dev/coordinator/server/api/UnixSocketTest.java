@@ -121,7 +121,7 @@ final class UnixSocketTest {
                 folder.resolve("access.yaml"),
                 "{unix_socket: host, grants: [{to: [host], may: [check_in], pools: [orders], instances: [a]}]}");
         AccessControl access =
-                AccessControl.open(rules, InstantSource.system(), System::nanoTime, new GuardedNode.Silence());
+                AccessControl.open(rules, InstantSource.system(), System::nanoTime, new AccessControlledNode.Silence());
         Files.delete(rules);
         node = TestNode.with(
                 place("api.sock"),

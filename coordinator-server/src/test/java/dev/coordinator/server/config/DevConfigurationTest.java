@@ -19,9 +19,9 @@ final class DevConfigurationTest {
     void devIsASingleNodeOnLoopbackWithTheDefaults() {
         NodeConfiguration dev = ConfigurationLoader.development(
                 Path.of("data"),
-                ConfigurationLoader.DEV_API_PORT,
-                ConfigurationLoader.DEV_HTTP_PORT,
-                ConfigurationLoader.DEV_RAFT_PORT,
+                ConfigurationLoader.DEFAULT_API_PORT,
+                ConfigurationLoader.DEFAULT_HTTP_PORT,
+                ConfigurationLoader.DEFAULT_RAFT_PORT,
                 "c1");
 
         assertThat(dev.cluster().nodes())

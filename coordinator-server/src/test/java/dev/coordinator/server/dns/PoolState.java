@@ -33,7 +33,7 @@ final class PoolState implements StateReader {
                 List.of(),
                 0,
                 1,
-                InstanceAttributes.PLAIN.withAddress(address),
+                InstanceAttributes.DEFAULT.withAddress(address),
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true));

@@ -163,7 +163,7 @@ final class ExplainTest {
                 List.of(),
                 0,
                 50,
-                InstanceAttributes.PLAIN.withElectable(false, "disk full"),
+                InstanceAttributes.DEFAULT.withElectable(false, "disk full"),
                 ReportedEpoch.NONE,
                 false,
                 true);

@@ -180,7 +180,7 @@ final class ForeignClaimTest {
                         List.of(),
                         0,
                         0,
-                        InstanceAttributes.PLAIN,
+                        InstanceAttributes.DEFAULT,
                         ReportedEpoch.UNSPECIFIED,
                         false,
                         true))

@@ -129,7 +129,7 @@ final class LeaseTest {
                 List.of(),
                 0,
                 1,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

@@ -214,7 +214,7 @@ final class PoolViewTest {
                 List.of(),
                 0,
                 seq,
-                InstanceAttributes.PLAIN.withAddress(address),
+                InstanceAttributes.DEFAULT.withAddress(address),
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

@@ -99,7 +99,7 @@ final class RandomWalk {
                 List.of(),
                 0,
                 seq,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.NONE,
                 false,
                 true);
@@ -216,7 +216,7 @@ final class RandomWalk {
             if (chance(6)) {
                 return new Command.Leave(pool, id, run, seq);
             }
-            InstanceAttributes instanceAttributes = InstanceAttributes.PLAIN
+            InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!chance(12), "")
                     .withPriority(id.value().equals("b") ? 1 : 0);
             return new Command.CheckIn(

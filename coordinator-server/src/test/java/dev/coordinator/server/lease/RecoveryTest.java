@@ -54,7 +54,7 @@ final class RecoveryTest {
                 java.util.List.of(),
                 0,
                 0,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

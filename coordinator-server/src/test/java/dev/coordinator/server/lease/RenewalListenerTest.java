@@ -55,7 +55,7 @@ final class RenewalListenerTest {
                 List.of(),
                 0,
                 ++seq,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

@@ -37,8 +37,8 @@ final class RulesVersionTest {
 
     @Test
     void unknownVersionIsRejected() {
-        assertThat(RulesVersion.of(RulesVersion.newest())).isEqualTo(RulesVersion.latest());
-        assertThatThrownBy(() -> RulesVersion.of(RulesVersion.newest() + 1))
+        assertThat(RulesVersion.of(RulesVersion.latestNumber())).isEqualTo(RulesVersion.latest());
+        assertThatThrownBy(() -> RulesVersion.of(RulesVersion.latestNumber() + 1))
                 .hasMessage("this release supports versions 1 to 2 of the lease rules, not version 3");
     }
 

@@ -299,7 +299,7 @@ final class SettingsAndLimitsTest {
                 List.of(),
                 0,
                 0,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);
@@ -320,7 +320,7 @@ final class SettingsAndLimitsTest {
                         List.of(),
                         0,
                         0,
-                        InstanceAttributes.PLAIN,
+                        InstanceAttributes.DEFAULT,
                         ReportedEpoch.UNSPECIFIED,
                         false,
                         true))

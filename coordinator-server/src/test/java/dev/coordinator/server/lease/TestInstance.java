@@ -13,7 +13,7 @@ final class TestInstance {
     private final PoolScenario story;
     private final InstanceId id;
     private final IncarnationId run;
-    private InstanceAttributes instanceAttributes = InstanceAttributes.PLAIN;
+    private InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT;
     private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
     private List<IncarnationId> supersedes = List.of();
     private RenewalHandle renewalHandle = RenewalHandle.NONE;

@@ -111,7 +111,7 @@ final class ValuesTest {
                 List.of(),
                 0,
                 seq,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

@@ -109,11 +109,11 @@ final class PeerStatusTrackerTest {
     }
 
     @SuppressWarnings("unchecked")
-    private void info(HostPort raft, Object taker) {
+    private void info(HostPort raft, Object callback) {
         NodeId node = new NodeId(raft.host());
         requests.add(node);
         waitedMillis += stored.containsKey(node) ? 0 : patienceMillis;
-        ((Consumer<Optional<NodeInfo>>) taker)
+        ((Consumer<Optional<NodeInfo>>) callback)
                 .accept(Optional.ofNullable(stored.get(node))
                         .map(index -> new NodeInfo(node, StorageId.FIRST, index, false)));
     }

@@ -30,11 +30,11 @@ final class AlertRulesTest {
 
     @Test
     void rulesUseOnlyExportedMetrics() throws IOException {
-        Exported exported = new Exported();
+        ExportedMetrics exported = new ExportedMetrics();
 
         assertThat(rules())
-                .allSatisfy(rule ->
-                        assertThat(Queries.unknown(rule.expression(), exported)).isEmpty());
+                .allSatisfy(rule -> assertThat(PrometheusQueries.unknown(rule.expression(), exported))
+                        .isEmpty());
     }
 
     @Test

@@ -20,7 +20,7 @@ final class DashboardTest {
 
     @Test
     void panelsUseOnlyExportedMetrics() throws IOException {
-        Exported exported = new Exported();
+        ExportedMetrics exported = new ExportedMetrics();
         List<String> queries = panels().stream()
                 .flatMap(panel -> elements(panel, "targets").stream())
                 .map(target -> target.get("expr").getAsString())
@@ -28,7 +28,7 @@ final class DashboardTest {
 
         assertThat(queries).hasSizeGreaterThan(40);
         for (String query : queries) {
-            assertThat(Queries.unknown(query, exported)).as(query).isEmpty();
+            assertThat(PrometheusQueries.unknown(query, exported)).as(query).isEmpty();
             assertThat(query).contains("{job=\"$job\"");
         }
     }

@@ -12,7 +12,7 @@ final class MetricsReferenceTest {
     @Test
     void pageHasEveryMetricWithItsHelp() {
         List<String> lines = new ArrayList<>(List.of("| metric | kind | meaning |", "|---|---|---|"));
-        Exported exported = new Exported();
+        ExportedMetrics exported = new ExportedMetrics();
         exported.documented()
                 .forEach((name, kind) -> lines.add(
                         "| `%s` | %s | %s |".formatted(name, kind, exported.help(name.replaceAll("\\{.*", "")))));

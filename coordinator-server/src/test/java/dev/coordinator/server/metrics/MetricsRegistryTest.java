@@ -211,7 +211,7 @@ final class MetricsRegistryTest {
                 List.of(),
                 0,
                 1,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

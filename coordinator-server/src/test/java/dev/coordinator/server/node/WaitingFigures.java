@@ -55,7 +55,7 @@ final class WaitingFigures {
                     .until(() -> page(ports).contains("coordinator_raft_leading 1.0"));
             SteadyLoad.run(channel, SECONDS);
             print("without waiters", SteadyLoad.run(channel, SECONDS), page(ports));
-            try (IdleWaiters waiters = new IdleWaiters(WAITERS, "127.0.0.1", ports.get(1))) {
+            try (IdleConnections waiters = new IdleConnections(WAITERS, "127.0.0.1", ports.get(1))) {
                 await().atMost(PATIENCE).until(() -> waiters.answered() >= WAITERS / 2);
                 print(WAITERS + " waiters", SteadyLoad.run(channel, SECONDS), page(ports));
                 assertThat(waiters.closed()).isZero();

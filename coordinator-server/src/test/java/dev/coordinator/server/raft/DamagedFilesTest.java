@@ -54,7 +54,7 @@ final class DamagedFilesTest {
 
     private static DirectoryProblem rejection(TestGroup group) throws IOException {
         try (OfflineLogReader log = OfflineLogReader.open(group.settings(NODE))) {
-            throw new AssertionError("opened folder " + log.folder());
+            throw new AssertionError("opened folder " + log.storageId());
         } catch (DataDirectoryException refused) {
             return refused.reason();
         }

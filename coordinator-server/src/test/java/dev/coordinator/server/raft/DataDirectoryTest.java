@@ -128,7 +128,7 @@ final class DataDirectoryTest {
         DataDirectory.join(root, "c1", NODE, new StorageId(4711));
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
-            assertThat(held.folder()).isEqualTo(new StorageId(4711));
+            assertThat(held.storageId()).isEqualTo(new StorageId(4711));
         }
         assertRejected(
                 () -> DataDirectory.join(root, "c1", NODE, new StorageId(2)), DirectoryProblem.NOT_EMPTY, "identity");
@@ -139,7 +139,7 @@ final class DataDirectoryTest {
         DataDirectory.bootstrap(root, "c1", NODE);
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
-            assertThat(held.folder()).isEqualTo(StorageId.FIRST);
+            assertThat(held.storageId()).isEqualTo(StorageId.FIRST);
         }
     }
 

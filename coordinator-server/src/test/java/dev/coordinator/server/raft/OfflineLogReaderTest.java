@@ -54,7 +54,7 @@ final class OfflineLogReaderTest {
 
     private static OfflineLogReader.LogEnd last(TestGroup group, NodeId node) throws IOException {
         try (OfflineLogReader log = OfflineLogReader.open(group.settings(node))) {
-            assertThat(log.folder()).isEqualTo(StorageId.FIRST);
+            assertThat(log.storageId()).isEqualTo(StorageId.FIRST);
             return log.replay(new LogReplayer(), Long.MAX_VALUE);
         }
     }

@@ -178,7 +178,7 @@ final class AnnouncementTest {
                 List.of(),
                 0,
                 1,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.NONE,
                 false,
                 true);

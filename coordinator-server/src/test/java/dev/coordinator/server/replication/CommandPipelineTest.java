@@ -45,7 +45,7 @@ final class CommandPipelineTest {
     void idleNodeAppendsACommandAtOnce() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
 
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
 
         assertThat(commands(pipelineFixture)).containsExactly(1);
         pipelineFixture.log.commit(pipelineFixture.replica);
@@ -55,8 +55,8 @@ final class CommandPipelineTest {
     @Test
     void commandsAreBatchedWhileTheWindowIsFull() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCompletion> first = pipelineFixture.fillWindow();
-        List<RecordingCompletion> more = List.of(pipelineFixture.barrier(), pipelineFixture.barrier());
+        List<RecordingCommandCallback> first = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> more = List.of(pipelineFixture.barrier(), pipelineFixture.barrier());
 
         assertThat(commands(pipelineFixture)).containsExactly(1);
         pipelineFixture.log.commit(pipelineFixture.replica);
@@ -153,7 +153,7 @@ final class CommandPipelineTest {
 
     private static void assertFailure(AppendFailure failure, CommandFailure expected) {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
 
         pipelineFixture.log.fail(failure);
         pipelineFixture.callbackExecutor.drain();
@@ -165,7 +165,7 @@ final class CommandPipelineTest {
     @Test
     void failedBatchFreesItsPlaceInTheWindow() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
 
         pipelineFixture.log.fail(AppendFailure.BUSY);
         pipelineFixture.callbackExecutor.drain();
@@ -178,7 +178,7 @@ final class CommandPipelineTest {
     void withoutALeaderACommandFailsAtOnce() {
         PipelineFixture pipelineFixture = PipelineFixture.following();
 
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         pipelineFixture.callbackExecutor.drain();
 
         assertThat(recordingCompletion.calls).containsExactly(CommandFailure.NO_LEADER);
@@ -190,7 +190,7 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.following();
         pipelineFixture.log.is(LogStatus.RaftRole.LEADER);
 
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         pipelineFixture.callbackExecutor.drain();
 
         assertThat(recordingCompletion.calls).containsExactly(CommandFailure.NO_LEADER);
@@ -200,7 +200,7 @@ final class CommandPipelineTest {
     @Test
     void lostLeadershipFailsWaitingCommandsButNotBatchesInFlight() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
@@ -246,7 +246,7 @@ final class CommandPipelineTest {
     @Test
     void timeAdvancesAfterLeadershipIsResumedInTheSameTerm() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
 
@@ -282,7 +282,7 @@ final class CommandPipelineTest {
     @Test
     void nodeStopsIfTheLogLosesTheCallbackOfABatch() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        RecordingCompletion lost = pipelineFixture.barrier();
+        RecordingCommandCallback lost = pipelineFixture.barrier();
         pipelineFixture.log.take();
         tick(pipelineFixture, InFlightBatches.OVERDUE_CHECKS - 1);
         assertThat(pipelineFixture.log.waiting()).isZero();
@@ -299,8 +299,8 @@ final class CommandPipelineTest {
     @Test
     void slowQuorumIsNotTakenForALostCallback() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        RecordingCompletion slow = pipelineFixture.barrier();
-        RecordingCompletion gathered = pipelineFixture.barrier();
+        RecordingCommandCallback slow = pipelineFixture.barrier();
+        RecordingCommandCallback gathered = pipelineFixture.barrier();
 
         tick(pipelineFixture, 3 * InFlightBatches.OVERDUE_CHECKS);
         assertThat(commands(pipelineFixture)).containsExactly(1, 0, 0, 0);
@@ -355,7 +355,7 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = new PipelineFixture(PipelineFixture.PLENTY);
         pipelineFixture.replica.leadershipGained(new Term(1));
         pipelineFixture.clock.advanceMillis(100);
-        RecordingCompletion early = pipelineFixture.barrier();
+        RecordingCommandCallback early = pipelineFixture.barrier();
 
         pipelineFixture.commandPipeline.connect(pipelineFixture.log, pipelineFixture.peers, pipelineFixture);
 
@@ -455,7 +455,7 @@ final class CommandPipelineTest {
     @Test
     void fullQueueRejectsACommandAtOnce() {
         PipelineFixture pipelineFixture = PipelineFixture.leading(new AdmissionPolicy(10, 1 << 20));
-        List<RecordingCompletion> reads = new ArrayList<>();
+        List<RecordingCommandCallback> reads = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             reads.add(pipelineFixture.barrier());
         }
@@ -473,14 +473,14 @@ final class CommandPipelineTest {
         labels.put("\uD83D", "1");
 
         for (InstanceAttributes instanceAttributes : List.of(
-                InstanceAttributes.PLAIN.withAddress("\uDE00"),
-                InstanceAttributes.PLAIN.withElectable(false, "a\uD83Db"),
+                InstanceAttributes.DEFAULT.withAddress("\uDE00"),
+                InstanceAttributes.DEFAULT.withElectable(false, "a\uD83Db"),
                 new InstanceAttributes(true, "", 0, "", labels, Info.NONE))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> pipelineFixture.submit(withAttributes(instanceAttributes)))
                     .withMessageContaining("a lone surrogate");
         }
-        pipelineFixture.submit(withAttributes(InstanceAttributes.PLAIN.withAddress("\uD83D\uDE00")));
+        pipelineFixture.submit(withAttributes(InstanceAttributes.DEFAULT.withAddress("\uD83D\uDE00")));
 
         assertThat(commands(pipelineFixture)).containsExactly(1);
     }

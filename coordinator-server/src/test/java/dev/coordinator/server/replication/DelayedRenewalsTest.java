@@ -23,7 +23,7 @@ final class DelayedRenewalsTest {
 
     @Test
     void delayedRenewalsWaitForTheNextTick() {
-        List<RecordingCompletion> recordingCompletions = List.of(submitDelayed(leader), submitDelayed(leader));
+        List<RecordingCommandCallback> recordingCompletions = List.of(submitDelayed(leader), submitDelayed(leader));
         assertThat(leader.log.waiting()).isZero();
 
         leader.commandPipeline.tick();
@@ -51,7 +51,7 @@ final class DelayedRenewalsTest {
 
     @Test
     void withoutALeaderTheNextTickFailsThem() {
-        RecordingCompletion recordingCompletion = submitDelayed(follower);
+        RecordingCommandCallback recordingCompletion = submitDelayed(follower);
         assertThat(recordingCompletion.calls).isEmpty();
 
         follower.commandPipeline.tick();
@@ -97,8 +97,8 @@ final class DelayedRenewalsTest {
         assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true));
     }
 
-    private static RecordingCompletion submitDelayed(PipelineFixture pipelineFixture) {
-        RecordingCompletion recordingCompletion = new RecordingCompletion();
+    private static RecordingCommandCallback submitDelayed(PipelineFixture pipelineFixture) {
+        RecordingCommandCallback recordingCompletion = new RecordingCommandCallback();
         pipelineFixture.commandPipeline.submit(new QuotaKey("a caller"), RENEWAL, false, recordingCompletion);
         return recordingCompletion;
     }

@@ -50,7 +50,7 @@ final class ForwardingTest {
     @Test
     void decisionsReachTheirCallersInOrder() {
         pipelineFixture.fillWindow();
-        RecordingCompletion last = pipelineFixture.barrier();
+        RecordingCommandCallback last = pipelineFixture.barrier();
         respond(decided(1));
         CommandResult first = new CommandResult.Left(Optional.of(new LeaseEpoch(9)));
         CommandResult second = new CommandResult.Left(Optional.empty());
@@ -86,7 +86,7 @@ final class ForwardingTest {
     }
 
     private void assertFailure(Consumer<PeerTransport.PeerCallback> how, CommandFailure commandFailure) {
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
 
         how.accept(pipelineFixture.peers.sent.remove().reply);
         pipelineFixture.callbackExecutor.drain();
@@ -100,7 +100,7 @@ final class ForwardingTest {
 
     @Test
     void newLeaderIsNotDelayedByRequestsToTheDeadOne() {
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
 
         pipelineFixture.log.follows("b", 2);
@@ -126,7 +126,7 @@ final class ForwardingTest {
 
     @Test
     void outcomeIsUnknownOnceAnotherNodeLeadsAndALateResponseIsIgnored() {
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         PeerTransport.PeerCallback late = pipelineFixture.peers.sent.remove().reply;
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
@@ -149,7 +149,7 @@ final class ForwardingTest {
 
     @Test
     void outcomeIsUnknownOnceThisNodeLeads() {
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
         pipelineFixture.commandPipeline.leadershipGained(
@@ -162,7 +162,7 @@ final class ForwardingTest {
 
     @Test
     void leaderThatTransfersLeadershipStillAnswersReceivedRequests() {
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         PeerTransport.PeerCallback reply = pipelineFixture.peers.sent.remove().reply;
 
         pipelineFixture.log.follows("b", 2);
@@ -176,7 +176,7 @@ final class ForwardingTest {
 
     @Test
     void reelectedLeaderStillAnswers() {
-        RecordingCompletion recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
         pipelineFixture.log.follows("a", 3);
@@ -189,7 +189,7 @@ final class ForwardingTest {
 
     @Test
     void responseLostByTheTransportDelaysNothingForEver() {
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
 
         pipelineFixture.clock.advanceMillis(2 * CommandPipeline.FORWARD_TIMEOUT.toMillis() + 1);
@@ -202,7 +202,7 @@ final class ForwardingTest {
 
     @Test
     void partialResponseIsDeliveredAndTheRestFetched() {
-        List<RecordingCompletion> recordingCompletions = forwardThree();
+        List<RecordingCommandCallback> recordingCompletions = forwardThree();
 
         respond(part(1, 9));
 
@@ -228,7 +228,7 @@ final class ForwardingTest {
                 reply -> reply.responded(part(2, 9)),
                 reply -> reply.responded(part(3, 0)),
                 reply -> reply.responded(part(0, 9)))) {
-            List<RecordingCompletion> recordingCompletions = forwardThree();
+            List<RecordingCommandCallback> recordingCompletions = forwardThree();
             respond(part(1, 9));
 
             how.accept(pipelineFixture.peers.sent.remove().reply);
@@ -243,9 +243,9 @@ final class ForwardingTest {
     }
 
     /** In one batch. */
-    private List<RecordingCompletion> forwardThree() {
+    private List<RecordingCommandCallback> forwardThree() {
         pipelineFixture.barrier();
-        List<RecordingCompletion> recordingCompletions =
+        List<RecordingCommandCallback> recordingCompletions =
                 List.of(pipelineFixture.barrier(), pipelineFixture.barrier(), pipelineFixture.barrier());
         respond(decided(1));
         return recordingCompletions;
@@ -277,7 +277,7 @@ final class ForwardingTest {
 
     @Test
     void waitingCommandsFailWhenThereIsNoLeader() {
-        List<RecordingCompletion> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
@@ -293,7 +293,7 @@ final class ForwardingTest {
     void pendingFailureCallbacksAreLimited() {
         PipelineFixture small = new PipelineFixture(new AdmissionPolicy(20, 1 << 20));
         small.commandPipeline.connect(small.log, small.peers, small);
-        List<RecordingCompletion> recordingCompletions = new ArrayList<>();
+        List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             recordingCompletions.add(small.submit(PipelineFixture.renewal(new ReportedEpoch.Claimed(1))));
         }

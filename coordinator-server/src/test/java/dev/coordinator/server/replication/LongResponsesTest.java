@@ -120,7 +120,7 @@ final class LongResponsesTest {
     }
 
     private void allAreAnswered(List<Command> commands) {
-        List<RecordingCompletion> recordingCompletions =
+        List<RecordingCommandCallback> recordingCompletions =
                 commands.stream().map(follower::submit).toList();
         for (int turn = 0; turn < 100 && !follower.peers.sent.isEmpty(); turn++) {
             FakePeers.Sent sent = follower.peers.sent.remove();

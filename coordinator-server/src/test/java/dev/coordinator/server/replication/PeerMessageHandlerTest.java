@@ -78,7 +78,7 @@ final class PeerMessageHandlerTest {
         Command holder = PipelineFixture.renewal(new ReportedEpoch.Claimed(1));
         pipelineFixture.peers.ask(FakePeers.passedOn(Collections.nCopies(40, holder)));
 
-        RecordingCompletion newcomer = pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
+        RecordingCommandCallback newcomer = pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 
         assertThat(newcomer.calls).hasSize(1).first().isInstanceOf(CommandResult.CheckInResult.class);
@@ -167,7 +167,7 @@ final class PeerMessageHandlerTest {
         pipelineFixture.peers.deliver(FakePeers.passedOn(List.of(BARRIER)), response -> {
             throw new IllegalStateException("the connection is closed");
         });
-        List<RecordingCompletion> own = new ArrayList<>(List.of(pipelineFixture.barrier()));
+        List<RecordingCommandCallback> own = new ArrayList<>(List.of(pipelineFixture.barrier()));
 
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 

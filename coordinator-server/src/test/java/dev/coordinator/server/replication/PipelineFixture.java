@@ -75,8 +75,8 @@ final class PipelineFixture implements ChangeListener {
     }
 
     /** Submits for a new caller each time, which has its whole share of the queue. */
-    RecordingCompletion submit(Command command) {
-        RecordingCompletion recordingCompletion = new RecordingCompletion();
+    RecordingCommandCallback submit(Command command) {
+        RecordingCommandCallback recordingCompletion = new RecordingCommandCallback();
         submit(command, recordingCompletion);
         return recordingCompletion;
     }
@@ -85,13 +85,13 @@ final class PipelineFixture implements ChangeListener {
         commandPipeline.submit(new QuotaKey("caller " + callers.incrementAndGet()), command, commandCallback);
     }
 
-    RecordingCompletion barrier() {
+    RecordingCommandCallback barrier() {
         return submit(new Command.Barrier());
     }
 
     /** Submits until the window is full and one command waits. */
-    List<RecordingCompletion> fillWindow() {
-        List<RecordingCompletion> recordingCompletions = new ArrayList<>();
+    List<RecordingCommandCallback> fillWindow() {
+        List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
         for (int i = 0; i <= CommandPipeline.MAX_IN_FLIGHT_BATCHES; i++) {
             recordingCompletions.add(barrier());
         }
@@ -123,7 +123,7 @@ final class PipelineFixture implements ChangeListener {
                 List.of(),
                 0,
                 0,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

@@ -111,7 +111,7 @@ final class ReplicaTest {
                         random.nextInt(4) == 0 ? List.of(new IncarnationId(1 + random.nextInt(3))) : List.of(),
                         random.nextInt(20),
                         1 + random.nextInt(200),
-                        InstanceAttributes.PLAIN.withElectable(random.nextInt(5) > 0, "busy"),
+                        InstanceAttributes.DEFAULT.withElectable(random.nextInt(5) > 0, "busy"),
                         reportedEpoch,
                         random.nextInt(10) == 0,
                         true);
@@ -129,7 +129,7 @@ final class ReplicaTest {
         for (int step = 0; step < 200; step++) {
             leader.clock.advanceMillis(random.nextInt(2_000));
             LeaseStateMachine twin = twin(leader);
-            List<RecordingCompletion> recordingCompletions = new ArrayList<>();
+            List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
             recordingCompletions.add(leader.submit(anyCommand(random)));
 
             LogEntry logEntry = LogEntryCodec.decode(leader.log.entries().get(0));

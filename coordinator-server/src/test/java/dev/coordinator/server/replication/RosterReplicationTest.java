@@ -134,7 +134,7 @@ final class RosterReplicationTest {
     @Test
     void commandsAreAppendedBesideIt() {
         PipelineFixture leader = PipelineFixture.leading();
-        List<RecordingCompletion> recordingCompletions = leader.fillWindow();
+        List<RecordingCommandCallback> recordingCompletions = leader.fillWindow();
 
         leader.commandPipeline.proposeRoster(RosterUpdate.first(FIRST), recordingCallback());
         leader.log.commitAll(leader.replica);

@@ -197,7 +197,7 @@ final class TickerTest {
                 List.of(),
                 0,
                 0,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

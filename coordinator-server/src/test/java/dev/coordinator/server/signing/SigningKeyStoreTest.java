@@ -25,7 +25,7 @@ final class SigningKeyStoreTest {
     @TempDir
     Path folder;
 
-    private final PublicKeyHolder rosterHolder = new PublicKeyHolder();
+    private final PublicKeyHolder publicKeys = new PublicKeyHolder();
     private final List<ProposedKey> offers = new ArrayList<>();
     private ClusterTime now = new ClusterTime(1_000);
 
@@ -145,7 +145,7 @@ final class SigningKeyStoreTest {
     }
 
     private SigningKeyStore keys() {
-        return new SigningKeyStore(new NodeId("n1"), file(), rosterHolder, () -> now, offers::add);
+        return new SigningKeyStore(new NodeId("n1"), file(), publicKeys, () -> now, offers::add);
     }
 
     private VerificationKey publishAll() {
@@ -156,7 +156,7 @@ final class SigningKeyStoreTest {
     }
 
     private void apply(KeyUpdate update) {
-        rosterHolder.applied(Optional.of(update), Roster.NONE, false, now);
+        publicKeys.applied(Optional.of(update), Roster.NONE, false, now);
     }
 
     private void pass(long millis) {

@@ -52,7 +52,7 @@ final class DishonestClient extends SimulatedClient {
                         List.of(),
                         chance().percent(80) ? nonce : chance().between(0, 5),
                         seq,
-                        InstanceAttributes.PLAIN.withPriority(instance().priority()),
+                        InstanceAttributes.DEFAULT.withPriority(instance().priority()),
                         chance().percent(20) ? ReportedEpoch.UNSPECIFIED : reportedEpoch,
                         chance().percent(10),
                         true));

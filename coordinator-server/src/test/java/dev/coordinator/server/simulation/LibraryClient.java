@@ -209,7 +209,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
             submit(said.seq(), new Command.Renewal(new RenewalHandle(said.handle()), said.seq(), reportedEpoch));
             return;
         }
-        InstanceAttributes instanceAttributes = InstanceAttributes.PLAIN
+        InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                 .withElectable(said.electable(), said.electable() ? "" : "not now")
                 .withPriority(said.priority());
         submit(

@@ -54,7 +54,7 @@ final class Operators {
 
     /** Every node knows the newest rules by now. */
     void finalizeUpgrade() {
-        ask(new Command.RaiseRules(RulesVersion.of(RulesVersion.newest())), () -> {});
+        ask(new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber())), () -> {});
     }
 
     void end() {

@@ -62,7 +62,7 @@ final class ShellLoopClient extends SimulatedClient {
                         List.of(),
                         0,
                         0,
-                        InstanceAttributes.PLAIN
+                        InstanceAttributes.DEFAULT
                                 .withElectable(electable, "")
                                 .withPriority(instance().priority()),
                         ReportedEpoch.UNSPECIFIED,

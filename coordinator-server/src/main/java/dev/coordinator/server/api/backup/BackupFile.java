@@ -123,7 +123,7 @@ public final class BackupFile {
             if (in.read() >= 0) {
                 throw new BackupException(name + " has data after its end; it is damaged");
             }
-            Backup backup = new Backup(origin(header), snapshot);
+            Backup backup = new Backup(metadata(header), snapshot);
             if (!BackupRecordWriter.header(backup).equals(header)) {
                 throw new BackupException(name + " is inconsistent: its header does not match its state");
             }
@@ -157,7 +157,7 @@ public final class BackupFile {
             }
         }
 
-        private BackupMetadata origin(BackupHeader header) throws BackupException {
+        private BackupMetadata metadata(BackupHeader header) throws BackupException {
             try {
                 return new BackupMetadata(
                         header.getClusterId(),

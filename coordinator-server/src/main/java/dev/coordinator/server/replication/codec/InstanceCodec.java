@@ -98,7 +98,7 @@ final class InstanceCodec {
 
     static InstanceAttributes decode(dev.coordinator.journal.v1.Profile in) {
         if (in.getSerializedSize() == 0) {
-            return InstanceAttributes.PLAIN;
+            return InstanceAttributes.DEFAULT;
         }
         return new InstanceAttributes(
                 !in.getUnelectable(),

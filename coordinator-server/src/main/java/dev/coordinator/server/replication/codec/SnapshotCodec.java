@@ -79,22 +79,22 @@ public final class SnapshotCodec {
     /**
      * As above, for a state whose pools are encoded while writing.
      *
-     * @param frame everything else; its own pools are ignored
+     * @param withoutPools everything else; its own pools are ignored
      * @param count number of pools
      * @param pools the {@link #encodePool} of each pool, in order of name
      */
-    public static void write(ReplicaSnapshot frame, int count, Iterator<byte[]> pools, OutputStream out)
+    public static void write(ReplicaSnapshot withoutPools, int count, Iterator<byte[]> pools, OutputStream out)
             throws IOException {
-        write(frame, count, pools, out, written -> {});
+        write(withoutPools, count, pools, out, written -> {});
     }
 
     private static void write(
-            ReplicaSnapshot frame, int count, Iterator<byte[]> pools, OutputStream out, IntConsumer progress)
+            ReplicaSnapshot withoutPools, int count, Iterator<byte[]> pools, OutputStream out, IntConsumer progress)
             throws IOException {
         CRC32C checksum = new CRC32C();
         DataOutputStream checked = new DataOutputStream(new CheckedOutputStream(out, checksum));
         checked.write(MAGIC);
-        message(checked, header(frame, count).toByteArray());
+        message(checked, header(withoutPools, count).toByteArray());
         for (int written = 1; written <= count; written++) {
             message(checked, pools.next());
             progress.accept(written);
@@ -145,7 +145,8 @@ public final class SnapshotCodec {
      */
     public static ReplicaSnapshot read(InputStream in) throws IOException {
         List<PoolSnapshot> pools = new ArrayList<>();
-        RestoredSnapshot<StateSnapshot> restoredSnapshot = read(in, frame -> frame, (frame, pool) -> pools.add(pool));
+        RestoredSnapshot<StateSnapshot> restoredSnapshot =
+                read(in, withoutPools -> withoutPools, (withoutPools, pool) -> pools.add(pool));
         return new ReplicaSnapshot(
                 restoredSnapshot.state().with(pools),
                 restoredSnapshot.nodes(),
@@ -188,7 +189,7 @@ public final class SnapshotCodec {
         ImageHeader header = message(in, ImageHeader.newBuilder()).build();
         LogEntryCodec.requireFormat(header.getFormat());
         UnknownFieldCheck.check(header);
-        S state = begin.apply(frame(header));
+        S state = begin.apply(withoutPools(header));
         for (long i = 0; i < header.getPools(); i++) {
             PoolState pool = message(in, PoolState.newBuilder()).build();
             UnknownFieldCheck.check(pool);
@@ -198,7 +199,7 @@ public final class SnapshotCodec {
                 state, RosterCodec.decode(header), OutboxCodec.decode(header), KeyCodec.decode(header));
     }
 
-    private static StateSnapshot frame(ImageHeader header) {
+    private static StateSnapshot withoutPools(ImageHeader header) {
         return new StateSnapshot(
                 new ClusterTime(header.getTimeMs()),
                 header.getNewestWallMs(),

@@ -12,12 +12,14 @@
  *   <li>{@code Appointment}: {@code ScheduledSwitchover}; {@code Alarm}: {@code DualClaim}; {@code Dispute}: {@code
  * DuplicateId};
  *   <li>{@code Run}: consecutive commands of one kind; {@code Outcome}: {@code CommandResult}; {@code Answer}: {@code
- *       CheckInResult}.
+ *       CheckInResult}; {@code Operated}: {@code OperationAccepted}; {@code Refused}: {@code Rejected};
+ *   <li>{@code Actor}: {@code Requester}; {@code ImageHeader}: header of a snapshot; {@code Place}: {@code EventId};
+ *   <li>{@code KeyNews}: {@code KeyUpdate}; {@code OfferedKey}: {@code ProposedKey}.
  * </ul>
  *
  * <p><b>May import</b> {@code signing}, {@code outbox}, {@code cluster} and {@code lease}.
  *
- * <p><b>Holds</b>
+ * <p><b>Invariants</b>
  * <ul>
  *   <li>decode is the inverse of encode, and encoding a decoded value returns the same bytes;
  *   <li>bytes that cannot be decoded completely stop the node: nothing is skipped or guessed.

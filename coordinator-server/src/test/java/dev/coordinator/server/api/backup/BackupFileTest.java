@@ -203,7 +203,7 @@ final class BackupFileTest {
                         List.of(),
                         0,
                         0,
-                        InstanceAttributes.PLAIN,
+                        InstanceAttributes.DEFAULT,
                         ReportedEpoch.UNSPECIFIED,
                         false,
                         true))

@@ -13,7 +13,7 @@ final class ScenarioInstance {
     final PoolName pool;
     final InstanceId id;
     final IncarnationId run;
-    InstanceAttributes instanceAttributes = InstanceAttributes.PLAIN;
+    InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT;
     private RenewalHandle renewalHandle = RenewalHandle.NONE;
     private long nonce;
     private long seq;

@@ -135,7 +135,8 @@ final class GoldenBytesTest {
     void rulesOfALaterReleaseAreRejected() {
         Entry later = Entry.newBuilder()
                 .setFormat(1)
-                .addRuns(Run.newBuilder().setRaiseRules(RaiseRules.newBuilder().setVersion(RulesVersion.newest() + 1)))
+                .addRuns(Run.newBuilder()
+                        .setRaiseRules(RaiseRules.newBuilder().setVersion(RulesVersion.latestNumber() + 1)))
                 .build();
 
         assertThatThrownBy(() -> LogEntryCodec.decode(later.toByteArray()))

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Test node with access control. Each token equals the name of its principal unless a test sets others. */
-final class GuardedNode implements AutoCloseable {
+final class AccessControlledNode implements AutoCloseable {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -43,11 +43,11 @@ final class GuardedNode implements AutoCloseable {
     private final AccessControl access;
     private final Path file;
 
-    GuardedNode(Path folder, String... rules) throws IOException {
+    AccessControlledNode(Path folder, String... rules) throws IOException {
         this(folder, Optional.empty(), rules);
     }
 
-    GuardedNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
+    AccessControlledNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
         file = folder.resolve("access.yaml");
         Files.write(file, List.of(rules));
         access = AccessControl.open(file, InstantSource.system(), System::nanoTime, new Silence());

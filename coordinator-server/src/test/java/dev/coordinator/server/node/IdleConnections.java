@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Idle connections for a benchmark: watches and waiting check-ins, all read by one thread. An answered check-in waits
  * again.
  */
-final class IdleWaiters implements AutoCloseable {
+final class IdleConnections implements AutoCloseable {
 
     private final Selector selector = Selector.open();
     private final List<SocketChannel> channels = new ArrayList<>();
@@ -50,7 +50,7 @@ final class IdleWaiters implements AutoCloseable {
     }
 
     /** Opens the connections, every second one a watch. */
-    IdleWaiters(int number, String host, int port) throws IOException {
+    IdleConnections(int number, String host, int port) throws IOException {
         thread.setDaemon(true);
         for (int i = 0; i < number; i++) {
             SocketChannel channel = SocketChannel.open(new InetSocketAddress(host, port));

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Callbacks of the pipeline: each is called once, without a lock held, and an exception in one doesn't affect others.
  */
-final class CompletionsTest {
+final class CommandCallbackTest {
 
     @Test
     void callbackMaySubmitAgain() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        RecordingCompletion second = new RecordingCompletion();
+        RecordingCommandCallback second = new RecordingCommandCallback();
         pipelineFixture.submit(
                 new Command.Barrier(), new Calls(() -> pipelineFixture.submit(new Command.Barrier(), second)));
 
@@ -106,7 +106,7 @@ final class CompletionsTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
         pipelineFixture.submit(new Command.Barrier(), throwing());
-        RecordingCompletion next = pipelineFixture.barrier();
+        RecordingCommandCallback next = pipelineFixture.barrier();
 
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 
@@ -118,7 +118,7 @@ final class CompletionsTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
         pipelineFixture.submit(new Command.Barrier(), throwing());
-        RecordingCompletion next = pipelineFixture.barrier();
+        RecordingCommandCallback next = pipelineFixture.barrier();
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
 
         pipelineFixture.replica.leadershipLost();
@@ -134,7 +134,7 @@ final class CompletionsTest {
         pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
         pipelineFixture.submit(new Command.Barrier(), throwing());
-        RecordingCompletion next = pipelineFixture.barrier();
+        RecordingCommandCallback next = pipelineFixture.barrier();
         pipelineFixture.log.follows("next", 2);
         pipelineFixture.commandPipeline.tick();
 
@@ -158,7 +158,7 @@ final class CompletionsTest {
             Interleaving run = new Interleaving(seed);
             run.run();
             run.settle();
-            for (RecordingCompletion recordingCompletion : run.recordingCompletions) {
+            for (RecordingCommandCallback recordingCompletion : run.recordingCompletions) {
                 assertThat(recordingCompletion.calls).as("seed %d", seed).hasSize(1);
             }
             assertThat(run.pipelineFixture.commandPipeline.pendingCommands())
@@ -172,7 +172,7 @@ final class CompletionsTest {
 
     private static final class Interleaving {
         final PipelineFixture pipelineFixture = PipelineFixture.following();
-        final List<RecordingCompletion> recordingCompletions = new ArrayList<>();
+        final List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
         private final Random random;
         private boolean leads;
         private long term = 1;

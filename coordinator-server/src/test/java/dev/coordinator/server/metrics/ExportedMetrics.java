@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** All metrics of a node, read from the page of one on which everything has happened once. */
-final class Exported {
+final class ExportedMetrics {
 
     private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (\\S+) (\\S+)$");
     private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_0-9]+)(?:\\{(.*)})? \\S+$");
@@ -44,7 +44,7 @@ final class Exported {
 
     private final String page;
 
-    Exported() {
+    ExportedMetrics() {
         MetricsRegistry metricsRegistry = new MetricsRegistry("1.2.3");
         metricsRegistry.checkIns().recordAnswered(Role.PRIMARY, 1);
         metricsRegistry.batches().recordClosed(1, 1);
@@ -149,7 +149,7 @@ final class Exported {
                 List.of(),
                 0,
                 1,
-                InstanceAttributes.PLAIN,
+                InstanceAttributes.DEFAULT,
                 ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

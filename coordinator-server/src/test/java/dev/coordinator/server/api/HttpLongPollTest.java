@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Check-ins over HTTP that wait for a change (long polling). */
-final class HttpWaitTest {
+final class HttpLongPollTest {
 
     private static final String A = "/v1/pools/orders/instances/a:checkIn";
     private static final String B = "/v1/pools/orders/instances/b:checkIn";

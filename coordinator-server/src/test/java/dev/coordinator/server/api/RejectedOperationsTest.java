@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Rejected operations on pools and their errors. In pool {@code orders}, {@code a} is primary and the only instance.
  */
-final class RefusedOperationsTest {
+final class RejectedOperationsTest {
 
     private TestNode node;
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node whose log has a different entry than the others at the same index and term, for example because its disk was
  * restored from an old copy.
  */
-final class ContradictingLogTest {
+final class DivergedLogTest {
 
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parsing and formatting of durations, sizes and addresses. */
-final class WrittenFormsTest {
+final class ValueFormatsTest {
 
     @ParameterizedTest
     @CsvSource({

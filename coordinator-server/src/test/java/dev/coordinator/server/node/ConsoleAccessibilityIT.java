@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accessibility and layout of the web console: contrast, names, narrow screens and complete texts. */
-final class ConsoleLooksIT {
+final class ConsoleAccessibilityIT {
 
     private static final String LONG = "a-name-that-is-longer-than-any-screen-is-wide/" + "x".repeat(60);
 

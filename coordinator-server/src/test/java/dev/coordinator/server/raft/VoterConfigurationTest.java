@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of voters, one at a time: node names are stable while addresses and data directories change. */
-final class ElectorateTest {
+final class VoterConfigurationTest {
 
     private static final NodeId C = new NodeId("c");
     private static final NodeId D = new NodeId("d");
@@ -49,7 +49,7 @@ final class ElectorateTest {
 
             assertThat(outcome(done -> leader(group).addVoter(fourth, done))).isEmpty();
 
-            assertThat(voters(group).folders())
+            assertThat(voters(group).storageIds())
                     .containsEntry(D, fourth.storageId())
                     .hasSize(4);
             group.awaitEverywhere(entries);
@@ -108,7 +108,7 @@ final class ElectorateTest {
 
             assertThat(outcome(done -> leader(group).addVoter(absent, done))).isPresent();
 
-            assertThat(voters(group).folders()).hasSize(3);
+            assertThat(voters(group).storageIds()).hasSize(3);
             group.awaitEverywhere(group.appendMany("e", 5));
         }
     }
@@ -140,7 +140,7 @@ final class ElectorateTest {
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> outcome(done -> leader(group).addVoter(restarted, done))
                             .isEmpty());
-            assertThat(voters(group).folders()).containsEntry(wiped, fresh).hasSize(3);
+            assertThat(voters(group).storageIds()).containsEntry(wiped, fresh).hasSize(3);
             entries.addAll(more);
             await().atMost(TestGroup.TIMEOUT)
                     .untilAsserted(() -> assertThat(group.tape(wiped).entries()).isEqualTo(entries));
@@ -163,7 +163,7 @@ final class ElectorateTest {
             group.start(mover, rosterHolderOf(mover));
 
             group.awaitEverywhere(entries);
-            assertThat(voters(group).folders()).hasSize(3);
+            assertThat(voters(group).storageIds()).hasSize(3);
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> voters(group).reachable().contains(mover));
         }
@@ -180,7 +180,7 @@ final class ElectorateTest {
             List<String> entries = group.appendMany("e", 10);
 
             assertThat(leaderOf(group)).isEqualTo(leader);
-            assertThat(voters(group).folders()).hasSize(2).doesNotContainKey(removed);
+            assertThat(voters(group).storageIds()).hasSize(2).doesNotContainKey(removed);
             assertThat(group.tape(leader).entries()).isEqualTo(entries);
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Metrics of snapshots: duration, failures, and size and age of the one on disk. */
-final class SnapshotMeterTest {
+final class SnapshotMetricsTest {
 
     @TempDir
     Path folder;

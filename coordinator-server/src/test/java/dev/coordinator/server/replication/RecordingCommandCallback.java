@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Callback that keeps every call, so that a second one is detected. */
-final class RecordingCompletion implements CommandCallback {
+final class RecordingCommandCallback implements CommandCallback {
 
     final List<Object> calls = new ArrayList<>();
 

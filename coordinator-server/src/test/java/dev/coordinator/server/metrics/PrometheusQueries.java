@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Series that Prometheus queries use, as far as nodes export them. */
-final class Queries {
+final class PrometheusQueries {
 
     /** A name that is neither a function nor a label, with its label matchers. */
     private static final Pattern SERIES =
@@ -18,17 +18,17 @@ final class Queries {
     /** Labels that Prometheus or histograms add. */
     private static final Set<String> EVERYWHERE = Set.of("job", "instance", "le");
 
-    private Queries() {}
+    private PrometheusQueries() {}
 
     /** Series and labels that a query uses and no node exports. */
-    static List<String> unknown(String query, Exported exported) {
+    static List<String> unknown(String query, ExportedMetrics exported) {
         return SERIES.matcher(query)
                 .results()
                 .flatMap(series -> unknown(series, exported))
                 .toList();
     }
 
-    private static Stream<String> unknown(MatchResult series, Exported exported) {
+    private static Stream<String> unknown(MatchResult series, ExportedMetrics exported) {
         String name = series.group(1);
         if (!exported.has(name)) {
             return Stream.of(name);
