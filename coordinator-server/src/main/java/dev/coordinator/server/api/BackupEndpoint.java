@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
@@ -57,11 +58,15 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         this.log = log;
         this.meter = meter;
         this.writers = new ThreadPoolExecutor(
-                MAX_AT_ONCE, MAX_AT_ONCE, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "api-backup");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                MAX_AT_ONCE,
+                MAX_AT_ONCE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new ThreadFactoryBuilder()
+                        .setDaemon(true)
+                        .setNameFormat("api-backup")
+                        .build());
         writers.allowCoreThreadTimeOut(true);
     }
 

@@ -285,7 +285,10 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
             validateAddress("raft_address", raft, true, violations);
             RequestedBy.of(request).validate(violations);
             return violations.validated(() -> new NodeLocation(
-                    new NodeId(node), HostPort.parseVerbatim(api), HostPort.parseVerbatim(raft), requester(request)));
+                    new NodeId(node),
+                    HostPort.parseVerbatim(api),
+                    HostPort.parseVerbatim(raft),
+                    RequestedBy.of(request).toRequester()));
         }
 
         /** @param field name of the field with the node's id */
@@ -293,11 +296,8 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
             FieldViolations violations = new FieldViolations();
             validateNode(field, node, violations);
             RequestedBy.of(request).validate(violations);
-            return violations.validated(() -> new NodeReference(new NodeId(node), requester(request)));
-        }
-
-        private static Requester requester(Message request) {
-            return RequestedBy.of(request).toRequester();
+            return violations.validated(() ->
+                    new NodeReference(new NodeId(node), RequestedBy.of(request).toRequester()));
         }
 
         private static void validateNode(String field, String node, FieldViolations violations) {

@@ -161,7 +161,10 @@ final class WatchManager {
             if (message instanceof WatchMessage.CurrentState present) {
                 return caller.mayRead(present.pool().name().value());
             }
-            return message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync;
+            if (message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync) {
+                return true;
+            }
+            throw new IllegalStateException("unknown case: " + message);
         }
 
         private static WatchResponse response(WatchCursor cursor, WatchMessage message) {

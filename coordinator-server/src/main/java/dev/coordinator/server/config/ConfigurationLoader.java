@@ -87,7 +87,7 @@ public final class ConfigurationLoader {
         try {
             return validate(settings, errors);
         } catch (ConfigurationException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+            throw new IllegalArgumentException(e.errors().get(0).what(), e);
         }
     }
 

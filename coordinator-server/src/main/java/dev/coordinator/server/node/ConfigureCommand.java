@@ -6,6 +6,7 @@ import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
+import dev.coordinator.server.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -384,17 +386,17 @@ final class ConfigureCommand implements Callable<Integer> {
             Files.deleteIfExists(unfinished);
             Files.createFile(
                     unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.write(unfinished, content);
+            Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
             Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replace(file, unfinished);
         }
 
         /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
         static void rewrite(Path file, byte[] content) throws IOException {
             Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
             Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-            Files.write(unfinished, content);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+            DurableFiles.replace(file, unfinished);
         }
     }
 }

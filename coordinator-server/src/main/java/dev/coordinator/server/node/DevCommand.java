@@ -4,6 +4,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;
@@ -11,10 +12,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,19 +147,9 @@ final class DevCommand implements Callable<Integer> {
         /** Deletes it with its contents; logs a failure. Idempotent. */
         void delete() {
             try {
-                if (Files.exists(path)) {
-                    for (Path each : deepestFirst()) {
-                        Files.deleteIfExists(each);
-                    }
-                }
+                DurableFiles.deleteRecursively(path);
             } catch (IOException failed) {
                 LOG.warn("event=temporary-folder-left path={} why=\"{}\"", path, failed.toString());
-            }
-        }
-
-        private List<Path> deepestFirst() throws IOException {
-            try (Stream<Path> all = Files.walk(path)) {
-                return all.sorted(Comparator.reverseOrder()).toList();
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,11 +44,10 @@ final class NodeExecutors implements AutoCloseable {
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_LINES), named("lines"));
 
     private static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, "coordinator-" + name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("coordinator-" + name)
+                .build();
     }
 
     /** Runs {@code task} every 100 ms. A failure is logged, and the next run follows. */

@@ -1,6 +1,7 @@
 package dev.coordinator.server.signing;
 
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.io.DurableFiles;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
@@ -8,15 +9,10 @@ import dev.coordinator.server.signing.KeyRing.PublishedKey;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -32,7 +28,6 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -170,7 +165,6 @@ public final class SigningKeyStore {
     static final class SigningKeyFile {
 
         private static final String HEAD = "signing keys 1";
-        private static final Set<OpenOption> NEW_FILE = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
         private final Path file;
 
@@ -208,16 +202,8 @@ public final class SigningKeyStore {
             List<String> lines = new ArrayList<>(List.of(HEAD));
             keys.forEach(key -> lines.add(key.toText()));
             lines.add(checksum(lines));
-            Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.deleteIfExists(unfinished);
-            try (FileChannel channel = FileChannel.open(unfinished, NEW_FILE, ownerOnly())) {
-                ByteBuffer rest = StandardCharsets.US_ASCII.encode(String.join("\n", lines) + "\n");
-                while (rest.hasRemaining()) {
-                    channel.write(rest);
-                }
-                channel.force(true);
-            }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.writeAtomically(
+                    file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII), ownerOnly());
         }
 
         private FileAttribute<?>[] ownerOnly() {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.signing;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.LeaseEpoch;
 import dev.coordinator.server.lease.PoolName;
@@ -33,19 +34,21 @@ public final class TokenSigner implements AutoCloseable {
     private final SigningKeyStore keys;
     private final SigningListener meter;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), TokenSigner::thread);
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            new ThreadFactoryBuilder()
+                    .setDaemon(true)
+                    .setNameFormat("coordinator-signing")
+                    .build());
 
     /** @param cluster id of the cluster, which is the issuer of the tokens */
     public TokenSigner(String cluster, SigningKeyStore keys, SigningListener meter) {
         this.cluster = cluster;
         this.keys = keys;
         this.meter = meter;
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "coordinator-signing");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.coordinator.server.watch;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.watch.WatchCursor.StreamPosition;
@@ -49,7 +50,10 @@ public final class WatchHub implements AutoCloseable {
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                WatchHub::newThread,
+                new ThreadFactoryBuilder()
+                        .setDaemon(true)
+                        .setNameFormat("watch-hub")
+                        .build(),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
@@ -163,12 +167,6 @@ public final class WatchHub implements AutoCloseable {
         if (subscriptions.remove(subscription)) {
             watches.decrementAndGet();
         }
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "watch-hub");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private final class Handle implements Watch {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.webhook;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.outbox.DeliveryProgress;
@@ -47,7 +48,12 @@ final class WebhookWorker implements AutoCloseable {
         this.name = new WebhookName(settings.name());
         this.outbox = outbox;
         LongSupplier nanos = context.monotonicNanos();
-        thread = new ScheduledThreadPoolExecutor(1, task -> daemon(task, "webhook-" + name));
+        thread = new ScheduledThreadPoolExecutor(
+                1,
+                new ThreadFactoryBuilder()
+                        .setDaemon(true)
+                        .setNameFormat("webhook-" + name)
+                        .build());
         thread.setRemoveOnCancelPolicy(true);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         sending = new ThreadPoolExecutor(
@@ -56,7 +62,10 @@ final class WebhookWorker implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> daemon(task, "webhook-" + name + "-sending"));
+                new ThreadFactoryBuilder()
+                        .setDaemon(true)
+                        .setNameFormat("webhook-" + name + "-sending")
+                        .build());
         sending.allowCoreThreadTimeOut(true);
         try {
             sender = new HttpWebhookTransport(settings, sending, thread, context.wallMillis(), context.version());
@@ -143,12 +152,6 @@ final class WebhookWorker implements AutoCloseable {
                 LOG.error("event=webhook-broken webhook={}", name, failed);
             }
         };
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Timer on the thread of an executor. To be set only on that thread. */

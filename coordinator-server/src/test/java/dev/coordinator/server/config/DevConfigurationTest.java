@@ -45,7 +45,7 @@ final class DevConfigurationTest {
     void devRejectsAPortThatIsUsedTwice() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 1, 2, 1, "c1"))
-                .withMessageContaining("raft.listen: must differ from api.listen, which is also 127.0.0.1:1");
+                .withMessage("raft.listen: must differ from api.listen, which is also 127.0.0.1:1");
     }
 
     @Test

@@ -17,6 +17,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import jdk.jfr.Recording;
+import jdk.jfr.RecordingState;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +40,22 @@ final class SigningKeyStoreTest {
 
         assertThat(offers).hasSize(1);
         assertThat(keys.signingKey()).isEmpty();
+    }
+
+    @Test
+    void keyAndItsFileNameAreOnTheDiskWhenItIsOffered(@TempDir Path other) throws Exception {
+        Path recorded = other.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            new SigningKeyStore(new NodeId("n1"), file(), publicKeys, () -> now, offer -> recording.stop()).tick();
+            assertThat(recording.getState()).isEqualTo(RecordingState.STOPPED);
+            recording.dump(recorded);
+        }
+
+        assertThat(RecordingFile.readAllEvents(recorded))
+                .map(event -> event.getString("path"))
+                .contains(file() + ".tmp", folder.toString());
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.io.DurableFiles;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.DecodingException;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
@@ -24,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -55,12 +55,9 @@ public final class BackupFile {
         Path unfinished = Files.createTempFile(folder, file.getFileName().toString(), ".partial");
         try {
             writeAll(unfinished, backup);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(file, unfinished);
         } finally {
             Files.deleteIfExists(unfinished);
-        }
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
         }
     }
 

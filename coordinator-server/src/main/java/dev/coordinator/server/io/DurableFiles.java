@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.io;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -17,49 +19,56 @@ import java.util.zip.CRC32C;
  * File operations that are durable: they survive a power cut. Small text files that a person can read have a last line
  * with the CRC-32C of all lines before it.
  */
-final class DurableFiles {
+public final class DurableFiles {
 
     private static final String CHECKSUM = "crc32c=";
 
     private DurableFiles() {}
 
-    /** Writes a file atomically: after a crash it has either the old or the new content. */
-    static void writeAtomically(Path file, byte[] content) throws IOException {
+    /**
+     * Writes a file atomically: after a crash it has either the old or the new content.
+     *
+     * @param attributes of the new file, from its first byte on
+     */
+    public static void writeAtomically(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(unfinished);
         try (FileChannel channel = FileChannel.open(
-                unfinished,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
+                unfinished, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
             ByteBuffer rest = ByteBuffer.wrap(content);
             while (rest.hasRemaining()) {
                 channel.write(rest);
             }
             channel.force(true);
         }
+        replace(file, unfinished);
+    }
+
+    /** Gives a written and synced file its final name. */
+    public static void replace(Path file, Path unfinished) throws IOException {
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncParent(file);
     }
 
     /** Makes the names in a directory durable, which syncing its files does not. */
-    static void syncDirectory(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     /** Deletes a file, or a directory with its content, if it exists. */
-    static void deleteRecursively(Path root) throws IOException {
+    public static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root)) {
             try (Stream<Path> all = Files.walk(root)) {
                 for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
+                    Files.deleteIfExists(each);
                 }
             }
         }
     }
 
-    static void syncParent(Path file) throws IOException {
+    public static void syncParent(Path file) throws IOException {
         Path parent = file.toAbsolutePath().getParent();
         if (parent != null) {
             syncDirectory(parent);
@@ -67,22 +76,22 @@ final class DurableFiles {
     }
 
     /** Writes a text file atomically, with a checksum. */
-    static void writeText(Path file, String lines) throws IOException {
+    public static void writeText(Path file, String lines) throws IOException {
         writeAtomically(file, withChecksum(lines).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Reads the lines of a text file without the checksum; empty if they are damaged. */
-    static Optional<String> readText(Path file) throws IOException {
+    public static Optional<String> readText(Path file) throws IOException {
         return verify(Files.readString(file, StandardCharsets.ISO_8859_1));
     }
 
     /** @param lines each ends with a line break */
-    static String withChecksum(String lines) {
+    public static String withChecksum(String lines) {
         return lines + CHECKSUM + checksum(lines) + "\n";
     }
 
     /** The lines without the checksum; empty if they are damaged. */
-    static Optional<String> verify(String text) {
+    public static Optional<String> verify(String text) {
         int end = text.lastIndexOf(CHECKSUM);
         return end >= 0 && withChecksum(text.substring(0, end)).equals(text)
                 ? Optional.of(text.substring(0, end))
