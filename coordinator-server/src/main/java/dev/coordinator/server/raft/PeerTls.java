@@ -70,7 +70,19 @@ final class PeerTls {
 
     private void add(SslHandler handler, ChannelPipeline pipeline) {
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
-        pipeline.addLast(handler, new PeerAuthHandler(handler, CertificateRoles.RAFT_PEER, isExpected, onRejected));
+        pipeline.addLast(
+                new AwaitingFirstByte(),
+                handler,
+                new PeerAuthHandler(handler, CertificateRoles.RAFT_PEER, isExpected, onRejected));
+    }
+
+    /** Marker that is in the pipeline until the other side has sent something. */
+    private static final class AwaitingFirstByte extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            context.pipeline().remove(this);
+            context.fireChannelRead(bytes);
+        }
     }
 
     /**
@@ -158,10 +170,17 @@ final class PeerTls {
             if (objection.isEmpty()) {
                 authenticated.complete(true);
                 context.pipeline().remove(this);
-            } else {
+            } else if (!isPortCheck(context)) {
                 reportRejected(context, objection.get());
                 ChannelFuture unused = context.close();
             }
+        }
+
+        /** Health checks and starting nodes connect and close, to see whether this node listens. */
+        private boolean isPortCheck(ChannelHandlerContext context) {
+            return !tls.engine().getUseClientMode()
+                    && !context.channel().isOpen()
+                    && context.pipeline().get(AwaitingFirstByte.class) != null;
         }
 
         private Optional<String> findRejectionReason(Optional<X509Certificate> shown) {

@@ -20,6 +20,8 @@ import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -81,6 +83,23 @@ final class PeerTlsTest {
         PeerClient client = client(Optional.empty());
 
         assertRejected(client, there);
+    }
+
+    @Test
+    void connectionThatClosesWithoutAByteIsNotReported() throws Exception {
+        PeerTls server = PeerTls.forServer(tls(authority.node("n1"), "n1"), any -> true, refused::incrementAndGet);
+        EmbeddedChannel silent = new EmbeddedChannel();
+        server.addTo(silent.pipeline());
+        silent.pipeline().firstContext().close().sync();
+        silent.runPendingTasks();
+        assertThat(refused).hasValue(0);
+
+        EmbeddedChannel aborted = new EmbeddedChannel();
+        server.addTo(aborted.pipeline());
+        aborted.writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
+        aborted.pipeline().firstContext().close().sync();
+        aborted.runPendingTasks();
+        assertThat(refused).hasValue(1);
     }
 
     @Test
