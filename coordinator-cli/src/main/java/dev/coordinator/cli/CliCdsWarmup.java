@@ -1,5 +1,6 @@
 package dev.coordinator.cli;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.cli.Coordctl.SilentLogging;
@@ -103,10 +104,7 @@ final class CliCdsWarmup {
     }
 
     private static void run(String endpoints, String... command) {
-        String[] words = new String[command.length + 1];
-        words[0] = endpoints;
-        System.arraycopy(command, 0, words, 1, command.length);
-        new Coordctl(ProcessEnvironment.current()).run(words);
+        new Coordctl(ProcessEnvironment.current()).run(ObjectArrays.concat(endpoints, command));
     }
 
     private static Server serve(ServerCredentials credentials) throws IOException {

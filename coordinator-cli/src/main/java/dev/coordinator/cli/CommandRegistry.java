@@ -29,6 +29,7 @@ import dev.coordinator.cli.cluster.NodeHistoryCommand;
 import dev.coordinator.cli.cluster.ReplaceNodeCommand;
 import dev.coordinator.cli.cluster.StatusCommand;
 import dev.coordinator.cli.cluster.TransferLeaderCommand;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.completion.CompleteCommand;
@@ -79,73 +80,78 @@ final class CommandRegistry {
 
     private static final String YES = "--yes";
 
+    private final CommandContext context;
     private final Map<String, Supplier<Object>> factories = new LinkedHashMap<>();
 
     /** @param whole the command line with all commands */
     CommandRegistry(Environment environment, CommandContext context, Supplier<CommandLine> whole) {
-        factories.put("status", () -> new StatusCommand(context));
-        factories.put("pools", () -> new PoolsCommand(context));
-        factories.put(
-                "pool",
-                () -> new CommandLine(new PoolCommand(context))
-                        .addSubcommand(new PoolSetCommand(context))
-                        .addSubcommand(new PoolDeleteCommand(context)));
+        this.context = context;
+        factories.put("status", StatusCommand::new);
+        factories.put("pools", PoolsCommand::new);
+        factories.put("pool", () -> group(new PoolCommand(), new PoolSetCommand(), new PoolDeleteCommand()));
         factories.put(
                 "cluster",
-                () -> new CommandLine(new ClusterCommand())
-                        .addSubcommand(new ClusterStatusCommand(context))
-                        .addSubcommand(new NodeHistoryCommand(context))
-                        .addSubcommand(new AddNodeCommand(context))
-                        .addSubcommand(new RemoveNodeCommand(context))
-                        .addSubcommand(new ReplaceNodeCommand(context))
-                        .addSubcommand(new MoveNodeCommand(context))
-                        .addSubcommand(new TransferLeaderCommand(context))
-                        .addSubcommand(new DrainNodeCommand(context))
-                        .addSubcommand(new KeysCommand(context))
-                        .addSubcommand(new RotateKeysCommand(context))
-                        .addSubcommand(new FinalizeUpgradeCommand(context)));
-        factories.put("instances", () -> new InstancesCommand(context));
-        factories.put("history", () -> new HistoryCommand(context));
-        factories.put("explain", () -> new ExplainCommand(context));
-        factories.put("switchover", () -> new SwitchoverCommand(context));
-        factories.put("failover", () -> new FailoverCommand(context));
-        factories.put("call-off", () -> new CallOffCommand(context));
-        factories.put("pause", () -> new PauseCommand(context));
-        factories.put("resume", () -> new ResumeCommand(context));
-        factories.put("cordon", () -> new CordonCommand(context));
-        factories.put("uncordon", () -> new UncordonCommand(context));
-        factories.put("evict", () -> new EvictCommand(context));
-        factories.put("check-in", () -> new CheckInCommand(context));
-        factories.put("leave", () -> new LeaveCommand(context));
-        factories.put("join", () -> new JoinPoolCommand(context));
-        factories.put("run", () -> new CommandLine(new RunCommand(context)).setStopAtPositional(true));
-        factories.put("agent", () -> new AgentCommand(context));
-        factories.put("watch", () -> new WatchCommand(context));
-        factories.put("doctor", () -> new DoctorCommand(context));
-        factories.put("debug", () -> new CommandLine(new DebugCommand()).addSubcommand(new BundleCommand(context)));
-        factories.put("top", () -> new TopCommand(context));
+                () -> group(
+                        new ClusterCommand(),
+                        new ClusterStatusCommand(),
+                        new NodeHistoryCommand(),
+                        new AddNodeCommand(),
+                        new RemoveNodeCommand(),
+                        new ReplaceNodeCommand(),
+                        new MoveNodeCommand(),
+                        new TransferLeaderCommand(),
+                        new DrainNodeCommand(),
+                        new KeysCommand(),
+                        new RotateKeysCommand(),
+                        new FinalizeUpgradeCommand()));
+        factories.put("instances", InstancesCommand::new);
+        factories.put("history", HistoryCommand::new);
+        factories.put("explain", ExplainCommand::new);
+        factories.put("switchover", SwitchoverCommand::new);
+        factories.put("failover", FailoverCommand::new);
+        factories.put("call-off", CallOffCommand::new);
+        factories.put("pause", PauseCommand::new);
+        factories.put("resume", ResumeCommand::new);
+        factories.put("cordon", CordonCommand::new);
+        factories.put("uncordon", UncordonCommand::new);
+        factories.put("evict", EvictCommand::new);
+        factories.put("check-in", CheckInCommand::new);
+        factories.put("leave", LeaveCommand::new);
+        factories.put("join", JoinPoolCommand::new);
+        factories.put("run", () -> new CommandLine(new RunCommand()).setStopAtPositional(true));
+        factories.put("agent", AgentCommand::new);
+        factories.put("watch", WatchCommand::new);
+        factories.put("doctor", DoctorCommand::new);
+        factories.put("debug", () -> group(new DebugCommand(), new BundleCommand()));
+        factories.put("top", TopCommand::new);
         factories.put(
                 "backup",
-                () -> new CommandLine(new BackupCommand())
-                        .addSubcommand(new BackupSaveCommand(context))
-                        .addSubcommand(new BackupVerifyCommand(context))
-                        .addSubcommand(new BackupRestoreCommand(context)));
-        factories.put("bench", () -> bench(context));
-        factories.put("certs", () -> new CertsCommand(context));
-        factories.put("token", () -> new TokenCommand(context));
-        factories.put("completion", () -> new CompletionCommand(context));
-        factories.put("complete", () -> new CompleteCommand(context, whole));
-        factories.put("version", () -> new VersionCommand(context));
+                () -> group(
+                        new BackupCommand(),
+                        new BackupSaveCommand(),
+                        new BackupVerifyCommand(),
+                        new BackupRestoreCommand()));
+        factories.put(
+                "bench",
+                () -> group(
+                        new BenchCommand(),
+                        new CheckInBenchCommand(),
+                        new RegistrationBenchCommand(),
+                        new FailoverBenchCommand(),
+                        new WatcherBenchCommand(),
+                        new BenchCleanCommand()));
+        factories.put("certs", CertsCommand::new);
+        factories.put("token", TokenCommand::new);
+        factories.put("completion", CompletionCommand::new);
+        factories.put("complete", () -> new CompleteCommand(whole));
+        factories.put("version", VersionCommand::new);
         factories.put("help", () -> new HelpCommand(environment, whole));
     }
 
-    private static CommandLine bench(CommandContext context) {
-        return new CommandLine(new BenchCommand())
-                .addSubcommand(new CheckInBenchCommand(context))
-                .addSubcommand(new RegistrationBenchCommand(context))
-                .addSubcommand(new FailoverBenchCommand(context))
-                .addSubcommand(new WatcherBenchCommand(context))
-                .addSubcommand(new BenchCleanCommand(context));
+    private static CommandLine group(Object parent, CliCommand... subcommands) {
+        CommandLine group = new CommandLine(parent);
+        Stream.of(subcommands).forEach(group::addSubcommand);
+        return group;
     }
 
     void addAll(CommandLine root) {
@@ -172,12 +178,15 @@ final class CommandRegistry {
                 root.addSubcommand(name, maker.get());
             }
         });
-        root.getSubcommands().values().forEach(CommandRegistry::acceptYes);
+        root.getSubcommands().values().forEach(this::initialize);
         HelpLayout.apply(root);
     }
 
-    /** Accepts {@code --yes} for every command, so that scripts can always pass it. */
-    private static void acceptYes(CommandLine command) {
+    /** Sets the context. Every command accepts {@code --yes}, so that scripts can always pass it. */
+    private void initialize(CommandLine command) {
+        if (command.getCommandSpec().userObject() instanceof CliCommand cliCommand) {
+            cliCommand.setContext(context);
+        }
         CommandSpec spec = command.getCommandSpec();
         if (spec.findOption(YES) == null) {
             spec.addOption(OptionSpec.builder(YES)
@@ -186,6 +195,6 @@ final class CommandRegistry {
                     .description("Do not ask for confirmation.")
                     .build());
         }
-        command.getSubcommands().values().forEach(CommandRegistry::acceptYes);
+        command.getSubcommands().values().forEach(this::initialize);
     }
 }

@@ -39,7 +39,6 @@ public final class Coordctl {
                 : withAllCommands().execute(arguments);
     }
 
-    /** Returns the command line with all commands. */
     CommandLine fullCommandLine() {
         return withAllCommands().configured();
     }

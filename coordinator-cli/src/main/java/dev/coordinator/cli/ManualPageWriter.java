@@ -18,7 +18,11 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Build tool that writes a manual page for each command into a directory. */
+/**
+ * Build tool that writes a manual page for each command into a directory.
+ *
+ * <p>Picocli's own generator writes AsciiDoc, which would need Asciidoctor in the build.
+ */
 final class ManualPageWriter {
 
     private ManualPageWriter() {}

@@ -1,8 +1,7 @@
 package dev.coordinator.cli;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.text.JsonObjectBuilder;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -12,13 +11,7 @@ import picocli.CommandLine.Command;
             "",
             "  coordctl version",
         })
-final class VersionCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    VersionCommand(CommandContext context) {
-        this.context = context;
-    }
+final class VersionCommand extends CliCommand {
 
     @Override
     public Integer call() {

@@ -1,5 +1,8 @@
 package dev.coordinator.client;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -34,14 +37,14 @@ final class BackoffPolicy {
      * get through, because some requests void the responses to those before them.
      */
     Duration attemptTimeout(int failures, Duration interval) {
-        Duration first = atLeast(MIN_TIMEOUT, interval.dividedBy(3));
-        return atMost(attemptTimeout, first.multipliedBy(Math.min(MAX_TIMEOUT_FACTOR, 1 + failures / 2)));
+        Duration first = max(MIN_TIMEOUT, interval.dividedBy(3));
+        return min(attemptTimeout, first.multipliedBy(Math.min(MAX_TIMEOUT_FACTOR, 1 + failures / 2)));
     }
 
     /** Returns a timeout that allows several attempts in what is left of the lease. */
     Duration holderAttemptTimeout(int failures, Duration interval, Duration leaseLeft) {
-        Duration share = atLeast(MIN_HOLDER_TIMEOUT, leaseLeft.dividedBy(4));
-        return atMost(share, attemptTimeout(failures, interval));
+        Duration share = max(MIN_HOLDER_TIMEOUT, leaseLeft.dividedBy(4));
+        return min(share, attemptTimeout(failures, interval));
     }
 
     Duration backOff(int failures) {
@@ -49,38 +52,30 @@ final class BackoffPolicy {
     }
 
     Duration holderBackOff(int failures, Duration leaseLeft) {
-        return randomized(atMost(leaseLeft.dividedBy(8), ceiling(failures, MAX_HOLDER_BACK_OFF)));
+        return randomized(min(leaseLeft.dividedBy(8), ceiling(failures, MAX_HOLDER_BACK_OFF)));
     }
 
     /**
      * Returns the delay that the node requested plus some back-off, so that not all clients return at the same time.
      */
     Duration retryDelay(Duration retryAfter, Duration backOff) {
-        return atMost(MAX_HINT, retryAfter).plus(backOff);
+        return min(MAX_HINT, retryAfter).plus(backOff);
     }
 
     /** Returns a random time in the first third of the interval. */
     Duration jitter(Duration interval) {
-        return fraction(atMost(MAX_BACK_OFF, interval.dividedBy(3)), 0);
+        return fraction(min(MAX_BACK_OFF, interval.dividedBy(3)), 0);
     }
 
     private static Duration ceiling(int failures, Duration longest) {
-        return atMost(longest, MIN_SPACING.multipliedBy(1L << Math.min(failures, 10)));
+        return min(longest, MIN_SPACING.multipliedBy(1L << Math.min(failures, 10)));
     }
 
     private Duration randomized(Duration ceiling) {
-        return atLeast(MIN_SPACING.dividedBy(2), fraction(ceiling, 0.5));
+        return max(MIN_SPACING.dividedBy(2), fraction(ceiling, 0.5));
     }
 
     private Duration fraction(Duration of, double from) {
         return Duration.ofNanos((long) (of.toNanos() * (from + random.nextDouble() * (1 - from))));
-    }
-
-    private static Duration atLeast(Duration floor, Duration duration) {
-        return duration.compareTo(floor) < 0 ? floor : duration;
-    }
-
-    private static Duration atMost(Duration ceiling, Duration duration) {
-        return duration.compareTo(ceiling) > 0 ? ceiling : duration;
     }
 }

@@ -20,7 +20,6 @@ interface Connection {
         /** The connection can't be used any more. */
         void connectionFailed(Connection connection, FailureKind failureKind, String reason);
 
-        /** The TLS handshake failed. */
         void tlsFailed(String problem);
 
         /** The node requests an instance to check in now. */

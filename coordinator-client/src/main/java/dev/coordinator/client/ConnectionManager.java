@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.EventLoop;
+import io.grpc.ManagedChannel;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /**
  * Manager of the connection to the cluster: uses one node at a time, and fails over to the next.
@@ -22,6 +24,9 @@ import java.util.concurrent.Future;
  * every second round of attempts while streams get no response or are aborted: something between may block streams, or
  * the cluster had no leader. Streams are then retried, soon at first and later after each failure. Used on the event
  * loop only.
+ *
+ * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
+ * time limit, don't use it.
  */
 final class ConnectionManager implements Connection.Listener {
 
@@ -31,7 +36,7 @@ final class ConnectionManager implements Connection.Listener {
     private static final BackgroundLog LOG = new BackgroundLog(ConnectionManager.class);
 
     private final List<Endpoint> endpoints;
-    private final GrpcChannelFactory grpcChannelFactory;
+    private final Function<Endpoint, ManagedChannel> channelFactory;
     private final EventLoop eventLoop;
     private final Listener listener;
     private final Set<Endpoint> streamsUnsupported = new HashSet<>();
@@ -50,14 +55,14 @@ final class ConnectionManager implements Connection.Listener {
     ConnectionManager(
             List<Endpoint> endpoints,
             Random random,
-            GrpcChannelFactory grpcChannelFactory,
+            Function<Endpoint, ManagedChannel> channelFactory,
             EventLoop eventLoop,
             Listener listener) {
         List<Endpoint> shuffled = new ArrayList<>(endpoints);
         Collections.shuffle(shuffled, random);
         this.endpoints = List.copyOf(shuffled);
         this.outages = new OutageLog(this.endpoints);
-        this.grpcChannelFactory = grpcChannelFactory;
+        this.channelFactory = channelFactory;
         this.eventLoop = eventLoop;
         this.listener = listener;
     }
@@ -92,7 +97,6 @@ final class ConnectionManager implements Connection.Listener {
         }
     }
 
-    /** A check-in has succeeded. */
     void checkInSucceeded() {
         outages.checkInSucceeded(endpoint());
     }
@@ -183,11 +187,11 @@ final class ConnectionManager implements Connection.Listener {
         boolean silentRound = failedAttempts / endpoints.size() % 2 == 1;
         return silentRound
                 ? openUnary(streamRetry)
-                : new StreamConnection(grpcChannelFactory.open(endpoint()), eventLoop, this);
+                : new StreamConnection(channelFactory.apply(endpoint()), eventLoop, this);
     }
 
     private Connection openUnary(Duration untilStreams) {
-        Connection connection = new UnaryConnection(grpcChannelFactory.open(endpoint()), eventLoop, this);
+        Connection connection = new UnaryConnection(channelFactory.apply(endpoint()), eventLoop, this);
         Future<?> unused = eventLoop.schedule(untilStreams, () -> {
             streamsUnsupported.clear();
             if (isCurrent(connection)) {

@@ -1,12 +1,14 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.Surroundings;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 
 /** Builder of a {@link Coordinator}, created by {@link Coordinator#to}. Not thread-safe. */
 public final class CoordinatorBuilder {
@@ -110,15 +113,17 @@ public final class CoordinatorBuilder {
     }
 
     ConnectionManager connectionManager(EventLoop eventLoop, Random random, ConnectionManager.Listener listener) {
-        return new ConnectionManager(
-                endpoints,
-                random,
-                simulated
-                        .map(Surroundings::network)
-                        .<GrpcChannelFactory>map(network -> endpoint -> new SimulatedChannel(network))
-                        .orElseGet(() -> GrpcChannelFactory.withCredentials(credentials, token)),
-                eventLoop,
-                listener);
+        return new ConnectionManager(endpoints, random, channelFactory(), eventLoop, listener);
+    }
+
+    private Function<Endpoint, ManagedChannel> channelFactory() {
+        if (simulated.isPresent()) {
+            return endpoint -> new SimulatedChannel(simulated.get().network());
+        }
+        // Later changes of this builder must not affect the client.
+        ChannelCredentials channelCredentials = credentials;
+        Optional<ClientToken> clientToken = token;
+        return endpoint -> GrpcChannels.openForCheckIns(endpoint, channelCredentials, clientToken);
     }
 
     ThreadFactory taskThreads() {

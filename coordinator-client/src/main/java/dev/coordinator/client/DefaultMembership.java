@@ -348,10 +348,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
         } else if (effect instanceof Effect.Superseded superseded) {
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceRun, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
-        } else {
+        } else if (effect instanceof Effect.Ended) {
             wake.ifPresent(timer -> timer.cancel(false));
             onEnded.accept(this);
             termination.complete(null);
+        } else {
+            throw new IllegalStateException("unknown effect " + effect);
         }
     }
 

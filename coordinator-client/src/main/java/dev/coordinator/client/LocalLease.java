@@ -53,7 +53,10 @@ sealed interface LocalLease {
         if (this instanceof Stopped stopped) {
             return stopped.release() ? new LeaseReport.Released(stopped.epoch()) : new LeaseReport.None();
         }
-        return new LeaseReport.Unspecified();
+        if (this instanceof NotHeld || this instanceof Stopping) {
+            return new LeaseReport.Unspecified();
+        }
+        throw new IllegalStateException("unknown lease state " + this);
     }
 
     /** What the application should do while the lease is held. */

@@ -311,15 +311,21 @@ final class MembershipStateMachine {
         } else if (requestFailure instanceof RequestFailure.Rejected) {
             retryLater(now, REJECTED_RETRY_DELAY);
             effects.add(new Effect.SwitchEndpoint(false));
+        } else if (requestFailure instanceof RequestFailure.Unreachable) {
+            retryLater(now, Duration.ZERO);
+        } else if (requestFailure instanceof RequestFailure.RetryLater postponed) {
+            retryOrSwitch(now, postponed.retryAfter());
+        } else if (requestFailure instanceof RequestFailure.UnknownHandle) {
+            retryOrSwitch(now, Duration.ZERO);
         } else {
-            retryLater(
-                    now,
-                    requestFailure instanceof RequestFailure.RetryLater retryLater
-                            ? retryLater.retryAfter()
-                            : Duration.ZERO);
-            if (checkInSchedule.failures() > 1 && !(requestFailure instanceof RequestFailure.Unreachable)) {
-                effects.add(new Effect.SwitchEndpoint(false));
-            }
+            throw new IllegalStateException("unknown failure " + requestFailure);
+        }
+    }
+
+    private void retryOrSwitch(LeaseTime now, Duration hint) {
+        retryLater(now, hint);
+        if (checkInSchedule.failures() > 1) {
+            effects.add(new Effect.SwitchEndpoint(false));
         }
     }
 

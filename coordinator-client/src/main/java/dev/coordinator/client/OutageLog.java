@@ -29,7 +29,6 @@ final class OutageLog {
         this.endpoints = endpoints;
     }
 
-    /** A coordinator didn't respond. */
     void noResponse(Endpoint endpoint, String reason) {
         unresponsive.put(endpoint, reason);
         if (unresponsive.size() == endpoints.size() && logged.addAll(withoutNumbers(unresponsive))) {

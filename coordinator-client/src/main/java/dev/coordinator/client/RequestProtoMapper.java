@@ -4,6 +4,7 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
+import java.util.OptionalLong;
 
 /** Mapper from requests of a membership to messages of the public API. */
 final class RequestProtoMapper {
@@ -19,7 +20,9 @@ final class RequestProtoMapper {
         if (message instanceof MembershipRequest.Leave leave) {
             return request.setLeave(leave(instanceRun, leave)).build();
         }
-        MembershipRequest.CheckIn checkIn = (MembershipRequest.CheckIn) message;
+        if (!(message instanceof MembershipRequest.CheckIn checkIn)) {
+            throw new IllegalArgumentException("unknown request " + message);
+        }
         boolean brief = checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
@@ -44,14 +47,9 @@ final class RequestProtoMapper {
                 .setPriority(member.priority())
                 .setAddress(member.address())
                 .putAllLabels(member.labels())
-                .setFencingAudience(reportedState.audience());
-        if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
-            request.setHoldingEpoch(holding.epoch().number());
-        } else if (checkIn.leaseReport() instanceof LeaseReport.Released released) {
-            request.setHoldingEpoch(released.epoch().number()).setRelease(true);
-        } else if (checkIn.leaseReport() instanceof LeaseReport.None) {
-            request.setHoldingEpoch(0);
-        }
+                .setFencingAudience(reportedState.audience())
+                .setRelease(checkIn.leaseReport() instanceof LeaseReport.Released);
+        holdingEpoch(checkIn.leaseReport()).ifPresent(request::setHoldingEpoch);
         return request.build();
     }
 
@@ -69,11 +67,20 @@ final class RequestProtoMapper {
                 .setHandle(checkIn.handle())
                 .setSeq(checkIn.seq())
                 .setFencingAudience(checkIn.reportedState().audience());
-        if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
-            renewal.setHoldingEpoch(holding.epoch().number());
-        } else if (checkIn.leaseReport() instanceof LeaseReport.None) {
-            renewal.setHoldingEpoch(0);
-        }
+        holdingEpoch(checkIn.leaseReport()).ifPresent(renewal::setHoldingEpoch);
         return renewal.build();
+    }
+
+    private static OptionalLong holdingEpoch(LeaseReport report) {
+        if (report instanceof LeaseReport.Holding holding) {
+            return OptionalLong.of(holding.epoch().number());
+        } else if (report instanceof LeaseReport.Released released) {
+            return OptionalLong.of(released.epoch().number());
+        } else if (report instanceof LeaseReport.None) {
+            return OptionalLong.of(0);
+        } else if (report instanceof LeaseReport.Unspecified) {
+            return OptionalLong.empty();
+        }
+        throw new IllegalArgumentException("unknown report " + report);
     }
 }

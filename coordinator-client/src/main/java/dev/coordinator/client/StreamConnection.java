@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import com.google.rpc.Status;
 import dev.coordinator.client.Connection.ResponseHandler;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsTrouble;
@@ -8,7 +7,6 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.Status.Code;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
@@ -79,13 +77,10 @@ final class StreamConnection implements Connection {
             switch (response.getMessageCase()) {
                 case CHECK_IN -> sent.responseHandler.onCheckIn(sent.seq, response.getCheckIn());
                 case LEAVE -> sent.responseHandler.onLeft(sent.seq);
-                case ERROR -> sent.responseHandler.onFailure(sent.seq, FailureClassifier.classify(response.getError()));
+                case ERROR -> sent.responseHandler.onFailure(sent.seq, RequestFailure.of(response.getError()));
                 case NUDGE, MESSAGE_NOT_SET ->
                     sent.responseHandler.onFailure(
-                            sent.seq,
-                            FailureClassifier.classify(Status.newBuilder()
-                                    .setCode(Code.UNKNOWN.value())
-                                    .build()));
+                            sent.seq, new RequestFailure.Unreachable("unknown kind of response"));
             }
         });
     }
@@ -141,7 +136,7 @@ final class StreamConnection implements Connection {
         @Override
         public void onError(Throwable error) {
             Optional<String> problem = TlsTrouble.of(error);
-            String reason = TlsTrouble.suspected(error).orElseGet(() -> FailureClassifier.describe(error));
+            String reason = RequestFailure.describe(error);
             eventLoop.execute(() -> {
                 if (!closed) {
                     problem.ifPresent(listener::tlsFailed);

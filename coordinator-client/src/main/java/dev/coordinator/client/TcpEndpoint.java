@@ -31,7 +31,7 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
         return !host.isEmpty()
                 && host.charAt(0) != '.'
                 && !host.contains("..")
-                && host.chars().allMatch(c -> isLetterOrDigit(c) || c == '-' || c == '_' || c == '.');
+                && host.chars().allMatch(TcpEndpoint::isNameCharacter);
     }
 
     /** Whether it is an IPv6 address, with or without a zone: {@code fe80::1%eth0}. */
@@ -40,9 +40,7 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
         String address = zone < 0 ? host : host.substring(0, zone);
         boolean hasSoundZone = zone < 0
                 || (zone + 1 < host.length()
-                        && host.substring(zone + 1)
-                                .chars()
-                                .allMatch(c -> isLetterOrDigit(c) || c == '-' || c == '_' || c == '.'));
+                        && host.substring(zone + 1).chars().allMatch(TcpEndpoint::isNameCharacter));
         try {
             URI unused = new URI(null, null, address, 1, null, null, null);
             return hasSoundZone && address.charAt(0) != '[';
@@ -51,8 +49,8 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
         }
     }
 
-    private static boolean isLetterOrDigit(int c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    private static boolean isNameCharacter(int c) {
+        return (c < 128 && Character.isLetterOrDigit(c)) || c == '-' || c == '_' || c == '.';
     }
 
     static TcpEndpoint parse(String text) {

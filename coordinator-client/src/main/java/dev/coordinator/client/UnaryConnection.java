@@ -46,6 +46,8 @@ final class UnaryConnection implements Connection {
             call.leave(
                     RequestProtoMapper.leave(instanceRun, leave),
                     new ResponseObserver<LeaveResponse>(response -> responseHandler.onLeft(seq), seq, responseHandler));
+        } else {
+            throw new IllegalArgumentException("unknown request " + message);
         }
     }
 
@@ -77,12 +79,10 @@ final class UnaryConnection implements Connection {
         @Override
         public void onError(Throwable error) {
             Optional<String> problem = TlsTrouble.of(error);
-            RequestFailure notified = problem.<RequestFailure>map(RequestFailure.Unreachable::new)
-                    .orElseGet(() -> FailureClassifier.classify(error));
-            RequestFailure requestFailure = problem.isEmpty() && notified instanceof RequestFailure.Unreachable
-                    ? new RequestFailure.Unreachable(
-                            TlsTrouble.suspected(error).orElseGet(() -> FailureClassifier.describe(error)))
-                    : notified;
+            RequestFailure classified = RequestFailure.of(error);
+            RequestFailure requestFailure = problem.isPresent() || classified instanceof RequestFailure.Unreachable
+                    ? new RequestFailure.Unreachable(RequestFailure.describe(error))
+                    : classified;
             eventLoop.execute(() -> {
                 problem.ifPresent(listener::tlsFailed);
                 if (requestFailure instanceof RequestFailure.Unreachable) {

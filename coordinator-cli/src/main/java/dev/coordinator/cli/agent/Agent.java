@@ -2,14 +2,11 @@ package dev.coordinator.cli.agent;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.rpc.Status;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
-import dev.coordinator.cli.agent.CallRouter.CallProxy;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.net.EventLoops;
-import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -34,19 +31,20 @@ final class Agent implements AutoCloseable {
     private final LocalSessions sessions;
     private final AgentListeners listeners;
 
-    private Agent(
-            EventLoops loops,
-            EventLoop loop,
-            UpstreamConnection upstreamConnection,
-            SharedSession session,
-            LocalSessions sessions,
-            AgentListeners listeners) {
+    private Agent(EventLoops loops, Upstream upstream, ListenAddresses addresses, Consumer<String> reporter)
+            throws IOException {
         this.loops = loops;
-        this.loop = loop;
-        this.upstreamConnection = upstreamConnection;
-        this.session = session;
-        this.sessions = sessions;
-        this.listeners = listeners;
+        loop = loops.group().next();
+        upstreamConnection = new UpstreamConnection(upstream, loop, reporter);
+        sessions = new LocalSessions(loop);
+        session = new SharedSession(upstreamConnection, loop, sessions);
+        AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
+        listeners = AgentListeners.open(
+                addresses,
+                loops,
+                new CallRouter(lease, upstreamConnection),
+                new PoolWatches(upstreamConnection, loop).waiters(),
+                healthRoutes(upstreamConnection));
     }
 
     /**
@@ -70,21 +68,8 @@ final class Agent implements AutoCloseable {
      */
     static Agent start(Upstream upstream, ListenAddresses addresses, Consumer<String> reporter) throws IOException {
         EventLoops loops = EventLoops.start("api");
-        EventLoop loop = loops.group().next();
-        UpstreamConnection upstreamConnection =
-                new UpstreamConnection(upstream.endpoints(), upstream.dialer(), loop, upstream.timeout(), reporter);
-        LocalSessions sessions = new LocalSessions(loop);
-        SharedSession session = new SharedSession(upstreamConnection, upstream.token(), loop, sessions);
-        AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
-        PoolWatches news = new PoolWatches(upstreamConnection, upstream.token(), loop);
         try {
-            AgentListeners listeners = AgentListeners.open(
-                    addresses,
-                    loops,
-                    new CallRouter(lease, new CallProxy(upstreamConnection, upstream.token())),
-                    news.waiters(),
-                    healthRoutes(upstreamConnection));
-            return new Agent(loops, loop, upstreamConnection, session, sessions, listeners);
+            return new Agent(loops, upstream, addresses, reporter);
         } catch (IOException | RuntimeException e) {
             loops.stop(STOP_MILLIS);
             throw e;
@@ -97,17 +82,9 @@ final class Agent implements AutoCloseable {
                 new LocalRoute("/livez", (accept, taker) -> taker.accept(healthPage("live", List.of()))),
                 new LocalRoute(
                         "/readyz",
-                        (accept, taker) -> upstreamConnection.connect(new UpstreamConnection.ConnectionCallback() {
-                            @Override
-                            public void onConnected(Channel channel) {
-                                taker.accept(healthPage("ready", List.of()));
-                            }
-
-                            @Override
-                            public void onUnavailable(Status why) {
-                                taker.accept(healthPage("ready", List.of(why.getMessage())));
-                            }
-                        })));
+                        (accept, taker) -> upstreamConnection.connect(
+                                channel -> taker.accept(healthPage("ready", List.of())),
+                                why -> taker.accept(healthPage("ready", List.of(why.getMessage()))))));
     }
 
     private static LocalRoute.Page healthPage(String word, List<String> troubles) {

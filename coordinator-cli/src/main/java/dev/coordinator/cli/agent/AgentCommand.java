@@ -1,7 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
@@ -12,11 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,15 +40,13 @@ import picocli.CommandLine.Option;
             "      http://localhost/v1/pools/billing/instances/a:checkIn",
             "  coordctl --endpoints unix:/run/coordinator-agent/api.sock join billing b",
         })
-public final class AgentCommand implements Callable<Integer> {
+public final class AgentCommand extends CliCommand {
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final int MAX_PORT = 65_535;
-    private static final int STOP_TIMEOUT_SECONDS = 5;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final CommandContext context;
     private final CountDownLatch stopRequested = new CountDownLatch(1);
-    private final CountDownLatch ended = new CountDownLatch(1);
 
     @Option(
             names = "--sockets",
@@ -84,14 +81,10 @@ public final class AgentCommand implements Callable<Integer> {
     @Nullable
     private Integer httpPort;
 
-    public AgentCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         ListenAddresses addresses = listenAddresses();
-        context.interrupts().onInterrupt(this::stopAndWait);
+        context.onInterrupt(stopRequested::countDown, STOP_TIMEOUT);
         try (ClusterClient cluster = context.clusterClient();
                 Agent agent = Agent.start(
                         new Agent.Upstream(
@@ -106,8 +99,6 @@ public final class AgentCommand implements Callable<Integer> {
         } catch (IOException e) {
             context.printError(String.valueOf(e.getMessage()));
             return ExitStatus.FAILED.code();
-        } finally {
-            ended.countDown();
         }
         return ExitStatus.OK.code();
     }
@@ -115,7 +106,7 @@ public final class AgentCommand implements Callable<Integer> {
     private ListenAddresses listenAddresses() {
         if (sockets == null && grpcPort == null && httpPort == null) {
             throw new UsageException(
-                    "The agent needs an address to listen on: set --sockets DIR, --grpc-port or" + " --http-port.");
+                    "The agent needs an address to listen on: set --sockets DIR, --grpc-port or --http-port.");
         }
         Set<PosixFilePermission> permissions = permissions();
         Optional<Path> directory = Optional.ofNullable(sockets).map(Path::toAbsolutePath);
@@ -145,17 +136,6 @@ public final class AgentCommand implements Callable<Integer> {
                     .append((bits & 1) != 0 ? 'x' : '-');
         }
         return PosixFilePermissions.fromString(letters.toString());
-    }
-
-    private void stopAndWait() {
-        stopRequested.countDown();
-        try {
-            if (!ended.await(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                return; // Exit although requests are still active.
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void report(String news) {

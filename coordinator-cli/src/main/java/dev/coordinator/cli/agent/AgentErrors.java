@@ -6,6 +6,11 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.util.Objects;
 
 /** Error responses of the agent itself, with the same reasons as those of a node where one exists. */
 final class AgentErrors {
@@ -13,6 +18,11 @@ final class AgentErrors {
     private static final String DOMAIN = "coordinator.dev";
 
     private AgentErrors() {}
+
+    static void reject(ServerCall<?, ?> call, Status error) {
+        StatusRuntimeException failure = StatusProto.toStatusRuntimeException(error);
+        call.close(failure.getStatus(), Objects.requireNonNullElseGet(failure.getTrailers(), Metadata::new));
+    }
 
     /** No node can be reached; nothing was sent. */
     static Status noCoordinator(String why) {

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.agent;
 
-import com.google.rpc.Status;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
@@ -24,18 +23,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
-import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.StatusProto;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -175,12 +171,10 @@ final class AgentListeners {
                 listenerLimits));
     }
 
-    /** TCP port for gRPC, if there is one. */
     OptionalInt grpcPort() {
         return grpcPort;
     }
 
-    /** TCP port for HTTP, if there is one. */
     OptionalInt httpPort() {
         return http.isPresent() ? http.get().port() : OptionalInt.empty();
     }
@@ -241,9 +235,7 @@ final class AgentListeners {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             if (Boolean.FALSE.equals(call.getAttributes().get(WITHIN_LIMIT))) {
-                Status full = AgentErrors.limitReached("connections", "connections to the agent", most);
-                StatusRuntimeException refusal = StatusProto.toStatusRuntimeException(full);
-                call.close(refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
+                AgentErrors.reject(call, AgentErrors.limitReached("connections", "connections to the agent", most));
                 return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);

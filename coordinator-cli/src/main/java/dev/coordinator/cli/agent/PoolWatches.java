@@ -1,6 +1,5 @@
 package dev.coordinator.cli.agent;
 
-import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.http.LongPolls.PoolChange;
 import dev.coordinator.v1.Change;
@@ -10,7 +9,6 @@ import dev.coordinator.v1.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
@@ -30,14 +28,12 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
     private static final int RETRY_SECONDS = 1;
 
     private final UpstreamConnection upstream;
-    private final Optional<ClientToken> token;
     private final EventLoop loop;
     private final LongPolls longPolls = new LongPolls(this);
     private final Map<String, Watch> watches = new HashMap<>();
 
-    PoolWatches(UpstreamConnection upstream, Optional<ClientToken> token, EventLoop loop) {
+    PoolWatches(UpstreamConnection upstream, EventLoop loop) {
         this.upstream = upstream;
-        this.token = token;
         this.loop = loop;
     }
 
@@ -82,26 +78,15 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
         }
 
         private void open() {
-            upstream.connect(new UpstreamConnection.ConnectionCallback() {
-                @Override
-                public void onConnected(Channel channel) {
-                    if (watches.get(pool) != Watch.this) {
-                        return;
-                    }
-                    Channel shown = token.isEmpty()
-                            ? channel
-                            : ClientInterceptors.intercept(channel, token.get().interceptor());
-                    start(shown.newCall(PoolServiceGrpc.getWatchMethod(), CallOptions.DEFAULT));
-                }
-
-                @Override
-                public void onUnavailable(com.google.rpc.Status why) {
-                    retryAfter(RETRY_SECONDS);
-                }
-            });
+            upstream.connect(this::start, why -> retryAfter(RETRY_SECONDS));
         }
 
-        private void start(ClientCall<WatchRequest, WatchResponse> opened) {
+        private void start(Channel channel) {
+            if (watches.get(pool) != this) {
+                return;
+            }
+            ClientCall<WatchRequest, WatchResponse> opened =
+                    upstream.withToken(channel).newCall(PoolServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
             call = Optional.of(opened);
             opened.start(this, new Metadata());
             opened.request(1);

@@ -2,13 +2,11 @@ package dev.coordinator.cli.agent;
 
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
@@ -40,7 +38,6 @@ final class SharedSession {
     }
 
     private final UpstreamConnection upstream;
-    private final Optional<ClientToken> token;
     private final EventLoop loop;
     private final Listener listener;
     private final Deque<PendingRequest> unsent = new ArrayDeque<>();
@@ -48,9 +45,8 @@ final class SharedSession {
     private int unanswered;
     private long lastId;
 
-    SharedSession(UpstreamConnection upstream, Optional<ClientToken> token, EventLoop loop, Listener listener) {
+    SharedSession(UpstreamConnection upstream, EventLoop loop, Listener listener) {
         this.upstream = upstream;
-        this.token = token;
         this.loop = loop;
         this.listener = listener;
         Future<?> unused = loop.scheduleWithFixedDelay(() -> stream.ifPresent(Stream::tick), 1, 1, TimeUnit.SECONDS);
@@ -70,19 +66,13 @@ final class SharedSession {
     }
 
     private void open() {
-        upstream.connect(new UpstreamConnection.ConnectionCallback() {
-            @Override
-            public void onConnected(Channel channel) {
-                Stream opened = new Stream(channel);
-                stream = Optional.of(opened);
-                drainUnsent().forEach(opened::send);
-            }
-
-            @Override
-            public void onUnavailable(Status why) {
-                drainUnsent().forEach(pending -> pending.fail(why));
-            }
-        });
+        upstream.connect(
+                channel -> {
+                    Stream opened = new Stream(channel);
+                    stream = Optional.of(opened);
+                    drainUnsent().forEach(opened::send);
+                },
+                why -> drainUnsent().forEach(pending -> pending.fail(why)));
     }
 
     private List<PendingRequest> drainUnsent() {
@@ -106,10 +96,8 @@ final class SharedSession {
 
         Stream(Channel channel) {
             this.channel = channel;
-            Channel shown = token.isEmpty()
-                    ? channel
-                    : ClientInterceptors.intercept(channel, token.get().interceptor());
-            this.requests = LeaseServiceGrpc.newStub(shown).session(this);
+            this.requests =
+                    LeaseServiceGrpc.newStub(upstream.withToken(channel)).session(this);
         }
 
         void send(PendingRequest pending) {

@@ -3,11 +3,13 @@ package dev.coordinator.cli.agent;
 import com.google.rpc.Status;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -30,24 +32,21 @@ import java.util.stream.Stream;
 /**
  * Connection to the cluster: to one node at a time, and to the next one when that fails. Confined to the agent's event
  * loop, except {@link #connect} and {@link #recordResponse}.
+ *
+ * <p>It has its own failover, because it must not block, and must know that a node is connected before it sends a
+ * request: the agent never repeats one.
  */
 final class UpstreamConnection {
 
-    /** Callback for a caller that needs a node. */
-    interface ConnectionCallback {
-
-        /** A node is connected, or was a moment ago. */
-        void onConnected(Channel channel);
-
-        /** No node can be reached; nothing was sent. */
-        void onUnavailable(Status why);
-    }
+    /** Caller that waits for a node. */
+    private record ConnectionCallback(Consumer<Channel> onConnected, Consumer<Status> onUnavailable) {}
 
     /** Time after which a node without a response or a leader is abandoned; longer than an election. */
     static final long NODE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final List<Endpoint> endpoints;
     private final Function<Endpoint, ManagedChannel> dialer;
+    private final Optional<ClientToken> token;
     private final EventLoop loop;
     private final Duration timeout;
     private final Consumer<String> reporter;
@@ -61,33 +60,35 @@ final class UpstreamConnection {
     private boolean closed;
     private String lastReport = "";
 
-    /**
-     * Creates the connection; connects on first use.
-     *
-     * @param timeout for one round of all endpoints
-     * @param reporter receives a message whenever the connected node changes, or no node can be reached
-     */
-    UpstreamConnection(
-            List<Endpoint> endpoints,
-            Function<Endpoint, ManagedChannel> dialer,
-            EventLoop loop,
-            Duration timeout,
-            Consumer<String> reporter) {
-        this.endpoints = List.copyOf(endpoints);
-        this.dialer = dialer;
+    /** @param reporter receives a message whenever the connected node changes, or no node can be reached */
+    UpstreamConnection(Agent.Upstream config, EventLoop loop, Consumer<String> reporter) {
+        this.endpoints = List.copyOf(config.endpoints());
+        this.dialer = config.dialer();
+        this.token = config.token();
+        this.timeout = config.timeout();
         this.loop = loop;
-        this.timeout = timeout;
         this.reporter = reporter;
     }
 
-    /** Connects if necessary. Thread-safe; runs the callbacks on the event loop, in order. */
-    void connect(ConnectionCallback callback) {
+    /** Adds the agent's own token to the calls of a channel. Thread-safe. */
+    Channel withToken(Channel channel) {
+        return token.map(own -> ClientInterceptors.intercept(channel, own.interceptor()))
+                .orElse(channel);
+    }
+
+    /**
+     * Connects if necessary. Thread-safe; runs the callbacks on the event loop, in order.
+     *
+     * @param onConnected a node is connected, or was a moment ago
+     * @param onUnavailable no node can be reached; nothing was sent
+     */
+    void connect(Consumer<Channel> onConnected, Consumer<Status> onUnavailable) {
         loop.execute(() -> {
             if (current.filter(UpstreamConnection::isReady).isPresent()) {
-                callback.onConnected(current.get());
+                onConnected.accept(current.get());
                 return;
             }
-            callbacks.add(callback);
+            callbacks.add(new ConnectionCallback(onConnected, onUnavailable));
             if (connecting.isEmpty()) {
                 current.ifPresent(this::disconnect);
                 failures.clear();
@@ -104,7 +105,7 @@ final class UpstreamConnection {
         if (closed || failures.size() == endpoints.size()) {
             String why = closed ? "the agent is stopping" : String.join("; ", failures);
             report("can't reach any node: " + why);
-            notifyCallbacks(callback -> callback.onUnavailable(AgentErrors.noCoordinator(why)));
+            notifyCallbacks(callback -> callback.onUnavailable().accept(AgentErrors.noCoordinator(why)));
             return;
         }
         ManagedChannel channel = dialer.apply(endpoint());
@@ -126,7 +127,7 @@ final class UpstreamConnection {
             connecting = Optional.empty();
             current = Optional.of(channel);
             report("connected to " + endpoint());
-            notifyCallbacks(callback -> callback.onConnected(channel));
+            notifyCallbacks(callback -> callback.onConnected().accept(channel));
         } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
             tooLong.cancel(false);
             findConnectError(channel);

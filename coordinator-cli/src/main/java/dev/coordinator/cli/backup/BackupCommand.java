@@ -1,20 +1,19 @@
 package dev.coordinator.cli.backup;
 
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TimestampText;
+import dev.coordinator.cli.text.Words;
+import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.v1.BackupHeader;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -32,46 +31,22 @@ public final class BackupCommand extends CommandGroup {
 
     /** Prints why a file can't be read or written, and returns the exit status: a missing file is a usage error. */
     static ExitStatus reportError(CommandContext context, Path file, IOException failure, String consequence) {
-        context.printError(SanitizedText.of(file + ": " + reason(failure)) + "." + consequence);
+        context.printError(SanitizedText.of(file + ": " + TextFiles.reason(failure)) + "." + consequence);
         return failure instanceof NoSuchFileException ? ExitStatus.USAGE : ExitStatus.FAILED;
     }
 
-    /** Translates file system exceptions, whose message is only the name of the file. */
-    private static String reason(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return "there is no such file or directory";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (failure instanceof FileSystemException system && system.getReason() != null) {
-            return system.getReason();
-        }
-        return String.valueOf(failure.getMessage());
-    }
-
     /** Command that verifies a file, and prints text about it if it is valid. */
-    private abstract static class BackupFileCommand implements Callable<Integer> {
-
-        final CommandContext context;
+    private abstract static class BackupFileCommand extends CliCommand {
 
         @Parameters(paramLabel = "FILE", description = "The backup file.")
         Path file = Path.of("");
 
-        BackupFileCommand(CommandContext context) {
-            this.context = context;
-        }
-
         @Override
         public final Integer call() {
-            boolean json = context.json(); // An invalid -o is reported first.
+            context.validateOutputFormat();
             try {
                 VerifiedBackup backup = VerifiedBackup.verify(file);
-                if (json) {
-                    context.printJson(backup.header());
-                } else {
-                    context.print(lines(backup));
-                }
+                context.printResult(backup.header(), lines(backup));
                 return ExitStatus.OK.code();
             } catch (IOException failed) {
                 return reportError(context, file, failed, "").code();
@@ -95,14 +70,10 @@ public final class BackupCommand extends CommandGroup {
             })
     public static final class BackupVerifyCommand extends BackupFileCommand {
 
-        public BackupVerifyCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         List<String> lines(VerifiedBackup backup) {
             List<String> lines = new ArrayList<>(context.screen().lines(SanitizedText.of(file + " is valid.")));
-            lines.addAll(BackupDescription.keyValues(backup, context.zone()).lines(context.screen()));
+            lines.addAll(backup.describe(context.zone()).lines(context.screen()));
             return lines;
         }
     }
@@ -120,10 +91,6 @@ public final class BackupCommand extends CommandGroup {
     public static final class BackupRestoreCommand extends BackupFileCommand {
 
         private static final String COMMAND = "     ";
-
-        public BackupRestoreCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         List<String> lines(VerifiedBackup backup) {
@@ -145,8 +112,8 @@ public final class BackupCommand extends CommandGroup {
         private List<String> instructions(BackupHeader header) {
             return List.of(
                     file + " is valid.",
-                    "It contains " + BackupDescription.sentence(header) + ", saved "
-                            + TimestampText.of(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
+                    "It contains " + VerifiedBackup.summary(header) + ", saved "
+                            + Words.timestamp(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
                     "",
                     "1. Stop every node of cluster " + header.getClusterId()
                             + ", and make sure that none is started again.",

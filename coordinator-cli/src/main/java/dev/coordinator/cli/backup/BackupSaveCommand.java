@@ -2,12 +2,12 @@ package dev.coordinator.cli.backup;
 
 import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordValidator;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.ByteFormat;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.SaveBackupRequest;
@@ -24,7 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,9 +41,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl backup save /backups/orders-monday.backup",
             "  coordctl backup save --stale emergency.backup   (without a quorum)",
         })
-public final class BackupSaveCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class BackupSaveCommand extends CliCommand {
 
     @Parameters(paramLabel = "FILE", description = "The file to create.")
     private Path file = Path.of("");
@@ -53,10 +51,6 @@ public final class BackupSaveCommand implements Callable<Integer> {
 
     @Mixin
     private final ReadOptions read = new ReadOptions();
-
-    public BackupSaveCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {
@@ -110,16 +104,14 @@ public final class BackupSaveCommand implements Callable<Integer> {
     }
 
     private void printResult(VerifiedBackup saved) {
-        if (context.json()) {
-            context.printJson(saved.header());
-        } else {
+        context.printResult(saved.header(), () -> {
             context.printWrapped("Saved and verified " + file + ".");
-            context.print(BackupDescription.keyValues(saved, context.zone()).lines(context.screen()));
-        }
+            context.print(saved.describe(context.zone()).lines(context.screen()));
+        });
     }
 
     /** Consumer that writes one stream to the file; discards what an earlier attempt has written. */
-    private static final class BackupWriter implements ClusterClient.StreamConsumer<SaveBackupResponse> {
+    private static final class BackupWriter implements Consumer<SaveBackupResponse> {
 
         private final PartialFile partial;
         private final ProgressBar progress;
@@ -149,7 +141,7 @@ public final class BackupSaveCommand implements Callable<Integer> {
             progress.update(
                     (double) piece.getPoolsSent()
                             / Math.max(1, validator.header().getPools()),
-                    ByteFormat.of(bytes));
+                    Words.bytes(bytes));
         }
     }
 
@@ -210,7 +202,6 @@ public final class BackupSaveCommand implements Callable<Integer> {
             channel.force(true);
         }
 
-        /** Moves the file to the target. */
         void moveToTarget() throws IOException {
             requireFreeTarget();
             Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);

@@ -1,10 +1,17 @@
 package dev.coordinator.cli.backup;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.cli.text.KeyValueList;
+import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
+import dev.coordinator.v1.BackupSource;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,11 +20,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /** Backup file whose records and checksums were verified. */
 record VerifiedBackup(Path file, BackupHeader header, long size) {
@@ -45,6 +50,40 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
         return new VerifiedBackup(file, validator.requireComplete(), Files.size(file));
     }
 
+    KeyValueList describe(ZoneId zone) {
+        return new KeyValueList()
+                .add("Cluster", header.getClusterId())
+                .add("Saved", Words.timestamp(header.getSavedTime(), zone) + " by " + header.getNodeId())
+                .add(
+                        "Contains",
+                        source(header.getSource()),
+                        header.getSource() == BackupSource.BACKUP_SOURCE_QUORUM ? Style.GOOD : Style.WARNING)
+                .add("Log", "entry " + Long.toUnsignedString(header.getLogIndex()) + ", term " + header.getTerm())
+                .add("Newest entry", Words.timestamp(header.getNewestTime(), zone))
+                .add("Cluster time", HumanDuration.rough(header.getClusterTimeMs()))
+                .add("Pools", Long.toUnsignedString(header.getPools()))
+                .add("Instances", Long.toUnsignedString(header.getInstances()))
+                .add("Highest epoch", Long.toUnsignedString(header.getHighestEpoch()))
+                .add("Release", header.getVersion())
+                .add("Size", Words.bytes(size));
+    }
+
+    private static String source(BackupSource source) {
+        return switch (source) {
+            case BACKUP_SOURCE_QUORUM -> "everything confirmed before it was saved";
+            case BACKUP_SOURCE_NODE -> "state of one node; later changes may be missing";
+            case BACKUP_SOURCE_SURVIVOR -> "state of the survivor of a lost quorum; changes may be missing";
+            case BACKUP_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "unknown to this version of coordctl";
+        };
+    }
+
+    /** Returns a clause such as "entry 12 of cluster c, 2 pools, ...". */
+    static String summary(BackupHeader header) {
+        return "entry " + Long.toUnsignedString(header.getLogIndex()) + " of cluster " + header.getClusterId() + ", "
+                + Words.count(header.getPools(), "pool") + ", " + Words.count(header.getInstances(), "instance")
+                + ", highest epoch " + Long.toUnsignedString(header.getHighestEpoch());
+    }
+
     /**
      * Framing of records in a backup file: eight magic bytes, then each record after its length (four bytes) and before
      * its CRC-32C (four bytes).
@@ -64,7 +103,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
             byte[] message = record.toByteArray();
             out.writeInt(message.length);
             out.write(message);
-            out.writeInt(crc(message));
+            out.writeInt(Hashing.crc32c().hashBytes(message).asInt());
         }
 
         static void requireMagic(DataInputStream in) throws IOException {
@@ -85,7 +124,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
             }
             byte[] message = new byte[length];
             in.readFully(message);
-            if (in.readInt() != crc(message)) {
+            if (in.readInt() != Hashing.crc32c().hashBytes(message).asInt()) {
                 throw damaged();
             }
             return Optional.of(BackupRecord.parseFrom(message));
@@ -94,12 +133,6 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
         static InvalidBackupException damaged() {
             return new InvalidBackupException("it is damaged: a checksum doesn't match; use another copy");
         }
-
-        private static int crc(byte[] message) {
-            CRC32C crc = new CRC32C();
-            crc.update(message);
-            return (int) crc.getValue();
-        }
     }
 
     /** Validator for the records of a backup in their order: a header, parts, and an end with their checksum. */
@@ -107,7 +140,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
 
         private static final int FORMAT = 1;
 
-        private final MessageDigest digest = sha256();
+        private final Hasher digest = Hashing.sha256().newHasher();
         private BackupHeader header = BackupHeader.getDefaultInstance();
         private long bytes;
         private boolean hasHeader;
@@ -139,14 +172,15 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
 
         private void add(ByteString data) throws InvalidBackupException {
             require(hasHeader);
-            data.asReadOnlyByteBufferList().forEach(digest::update);
+            data.asReadOnlyByteBufferList().forEach(digest::putBytes);
             bytes += data.size();
         }
 
         private void end(BackupEnd end) throws InvalidBackupException {
             require(hasHeader);
             hasEnd = true;
-            if (end.getBytes() != bytes || !end.getSha256().equals(ByteString.copyFrom(digest.digest()))) {
+            if (end.getBytes() != bytes
+                    || !end.getSha256().equals(ByteString.copyFrom(digest.hash().asBytes()))) {
                 throw new InvalidBackupException("it is damaged: the overall checksum doesn't match; use another copy");
             }
         }
@@ -176,14 +210,6 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
                     hasEnd
                             ? "it is damaged: there is data after its end; use another copy"
                             : "it is incomplete; save or copy it again");
-        }
-
-        private static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
         }
     }
 

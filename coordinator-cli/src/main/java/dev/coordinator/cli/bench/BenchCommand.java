@@ -3,14 +3,13 @@ package dev.coordinator.cli.bench;
 import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Words;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -40,13 +39,7 @@ public final class BenchCommand extends CommandGroup {
                 "",
                 "  coordctl bench clean",
             })
-    public static final class BenchCleanCommand implements Callable<Integer> {
-
-        private final CommandContext context;
-
-        public BenchCleanCommand(CommandContext context) {
-            this.context = context;
-        }
+    public static final class BenchCleanCommand extends CliCommand {
 
         @Override
         public Integer call() {
@@ -73,16 +66,10 @@ public final class BenchCommand extends CommandGroup {
                 "",
                 "  coordctl bench registration --pools 10000",
             })
-    public static final class RegistrationBenchCommand implements Callable<Integer> {
-
-        private final CommandContext context;
+    public static final class RegistrationBenchCommand extends CliCommand {
 
         @Mixin
         private final LoadOptions load = new LoadOptions();
-
-        public RegistrationBenchCommand(CommandContext context) {
-            this.context = context;
-        }
 
         @Override
         public Integer call() {

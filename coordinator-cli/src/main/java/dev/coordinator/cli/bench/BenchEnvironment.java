@@ -40,7 +40,6 @@ final class BenchEnvironment {
         this.progress = new ProgressBar(context);
     }
 
-    /** A benchmark. */
     @FunctionalInterface
     interface Bench {
         BenchReport measure(BenchEnvironment environment);

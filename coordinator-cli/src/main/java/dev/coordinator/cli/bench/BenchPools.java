@@ -3,6 +3,7 @@ package dev.coordinator.cli.bench;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Pools of benchmarks, which have a common prefix that no other pools use. */
 final class BenchPools {
@@ -34,7 +36,6 @@ final class BenchPools {
     /** Prefix of all benchmark pools. */
     static final String PREFIX = "coordctl-bench:";
 
-    private static final int PAGE = 1000;
     private static final int AT_ONCE = 100;
     private static final int ROUNDS = 3;
 
@@ -62,12 +63,8 @@ final class BenchPools {
         return find(prefix, pool -> pool.getState() != PoolState.POOL_STATE_DELETED, Integer.MAX_VALUE);
     }
 
-    @FunctionalInterface
-    private interface Wanted {
-        boolean is(Pool pool);
-    }
-
-    private List<String> find(String prefix, Wanted wanted, int most) {
+    /** Keeps only the names of each page, because there may be half a million pools. */
+    private List<String> find(String prefix, Predicate<Pool> wanted, int most) {
         List<String> found = new ArrayList<>();
         String token = "";
         do {
@@ -75,11 +72,11 @@ final class BenchPools {
                     PoolServiceGrpc.getListPoolsMethod(),
                     ListPoolsRequest.newBuilder()
                             .setPrefix(prefix)
-                            .setPageSize(PAGE)
+                            .setPageSize(PoolQueries.MAX_PAGE_SIZE)
                             .setPageToken(token)
                             .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
                             .build());
-            page.getPoolsList().stream().filter(wanted::is).map(Pool::getName).forEach(found::add);
+            page.getPoolsList().stream().filter(wanted).map(Pool::getName).forEach(found::add);
             token = page.getNextPageToken();
         } while (!token.isEmpty() && found.size() < most);
         return found;

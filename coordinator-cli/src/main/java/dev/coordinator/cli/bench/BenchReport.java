@@ -8,7 +8,6 @@ import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.ByteFormat;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Table;
@@ -24,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -105,7 +106,7 @@ record BenchReport(
                 .add(
                         "CPU PER " + noun.toUpperCase(Locale.ROOT),
                         node -> String.format(Locale.ROOT, "%.1fus", cpuMicros(node)))
-                .add("MEMORY", node -> ByteFormat.of((long) node.residentBytes()))
+                .add("MEMORY", node -> Words.bytes((long) node.residentBytes()))
                 .add(
                         "GROUP",
                         node -> node.groups() > 0
@@ -205,14 +206,12 @@ record BenchReport(
                     ClusterServiceGrpc.getGetMetricsMethod(),
                     GetMetricsRequest.getDefaultInstance(),
                     cluster.timeout());
-            List<NodeUsage> uses = new ArrayList<>();
-            clusterStatus.endpointsByNode().forEach((node, endpoint) -> {
-                if (results.get(endpoint) instanceof CallResult.Succeeded<GetMetricsResponse> succeeded) {
-                    uses.add(of(node, node.equals(leader), succeeded.response().getText()));
-                }
-            });
-            uses.sort((one, other) -> one.node.compareTo(other.node));
-            return uses;
+            return new TreeMap<>(clusterStatus.endpointsByNode())
+                    .entrySet().stream()
+                            .flatMap(node -> Objects.requireNonNull(results.get(node.getValue())).response().stream()
+                                    .map(metrics ->
+                                            of(node.getKey(), node.getKey().equals(leader), metrics.getText())))
+                            .toList();
         }
 
         static NodeUsage of(String node, boolean leads, String metrics) {

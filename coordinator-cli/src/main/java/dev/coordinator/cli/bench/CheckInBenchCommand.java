@@ -4,7 +4,7 @@ import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.HumanDuration;
@@ -14,7 +14,6 @@ import dev.coordinator.client.TcpEndpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,13 +34,11 @@ import picocli.CommandLine.Option;
             "  coordctl bench check-ins --by unary --through followers",
             "  coordctl bench check-ins --by http --http 10.0.0.1:7402,10.0.0.2:7402",
         })
-public final class CheckInBenchCommand implements Callable<Integer> {
+public final class CheckInBenchCommand extends CliCommand {
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofHours(1);
     private static final int MAX_RATE = 1_000_000;
-
-    private final CommandContext context;
 
     @Option(
             names = "--by",
@@ -82,10 +79,6 @@ public final class CheckInBenchCommand implements Callable<Integer> {
 
     @Mixin
     private final LoadOptions load = new LoadOptions();
-
-    public CheckInBenchCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

@@ -4,7 +4,7 @@ import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.FailoverBenchCommand.FailoverLatencyBenchmark.FailoverTrigger;
 import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Coordinator;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -49,11 +48,9 @@ import picocli.CommandLine.Option;
             "  coordctl bench failover",
             "  coordctl bench failover --by death --moves 100",
         })
-public final class FailoverBenchCommand implements Callable<Integer> {
+public final class FailoverBenchCommand extends CliCommand {
 
     private static final int MAX_MOVES = 10_000;
-
-    private final CommandContext context;
 
     @Option(
             names = "--by",
@@ -74,10 +71,6 @@ public final class FailoverBenchCommand implements Callable<Integer> {
             names = "--among-others",
             description = "Run even if the cluster has other pools. Their instances are affected by the load.")
     private boolean amongOthers;
-
-    public FailoverBenchCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

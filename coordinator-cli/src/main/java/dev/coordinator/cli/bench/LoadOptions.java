@@ -72,7 +72,6 @@ final class LoadOptions {
         CommonOptions.requireRange("--in-flight", inFlight, 1, Math.min(MAX_IN_FLIGHT, instanceCount()));
     }
 
-    /** Number of instances in all pools. */
     long instanceCount() {
         return (long) pools * instances;
     }

@@ -43,7 +43,6 @@ final class SimulatedInstance {
         return dueNanos;
     }
 
-    /** Marks the start of a check-in. */
     void startCheckIn(long nanos) {
         dueNanos = nanos;
         waiting = true;

@@ -4,7 +4,7 @@ import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Words;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -47,14 +46,12 @@ import picocli.CommandLine.Option;
             "",
             "  coordctl bench watchers --watchers 1000 --pools 500",
         })
-public final class WatcherBenchCommand implements Callable<Integer> {
+public final class WatcherBenchCommand extends CliCommand {
 
     private static final int MAX_WATCHERS = 10_000;
     private static final int MAX_WORDS = 10_000_000;
     private static final int MAX_RATE = 100_000;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    private final CommandContext context;
 
     @Option(
             names = "--watchers",
@@ -72,10 +69,6 @@ public final class WatcherBenchCommand implements Callable<Integer> {
 
     @Mixin
     private final LoadOptions load = new LoadOptions();
-
-    public WatcherBenchCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

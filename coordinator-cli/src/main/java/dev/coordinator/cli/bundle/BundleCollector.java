@@ -2,7 +2,6 @@ package dev.coordinator.cli.bundle;
 
 import com.google.protobuf.Message;
 import dev.coordinator.cli.cluster.ClusterStatus;
-import dev.coordinator.cli.cluster.ClusterStatus.ClusterStatusJson;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.CallResult;
@@ -24,7 +23,6 @@ import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,8 @@ final class BundleCollector {
     }
 
     void collect(InspectionData data) {
-        answering = ClusterStatus.collect(cluster).endpointsByNode();
+        ClusterStatus clusterStatus = ClusterStatus.collect(cluster);
+        answering = clusterStatus.endpointsByNode();
         DoctorReport report = DoctorReport.of(data);
         contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(Screen.NONE)));
         contents.add("doctor.json", "The same as JSON.", MessageJson.pretty(report.json()));
@@ -58,7 +57,7 @@ final class BundleCollector {
                 status(data.earlier()));
         metrics(data);
         pools(data);
-        Optional<Endpoint> node = mostAdvanced(data);
+        Optional<Endpoint> node = clusterStatus.mostAdvanced().map(answering::get);
         List<String> troubled = report.poolsWithFindings();
         if (node.isEmpty()) {
             contents.omit("histories and instances: no node responds");
@@ -85,7 +84,7 @@ final class BundleCollector {
     private void metrics(InspectionData data) {
         Map<Endpoint, String> names = new LinkedHashMap<>();
         for (NodeView node : data.later()) {
-            String name = "metrics/" + fileName(node.nodeId().isEmpty() ? node.apiAddress() : node.nodeId()) + ".txt";
+            String name = "metrics/" + fileName(node.name()) + ".txt";
             if (node.status().isPresent()) {
                 names.put(place(node), name);
             } else {
@@ -101,18 +100,15 @@ final class BundleCollector {
     }
 
     private void metrics(String name, CallResult<GetMetricsResponse> result) {
-        if (result instanceof CallResult.Succeeded<GetMetricsResponse> succeeded) {
-            contents.add(
-                    name,
-                    "Metrics of node " + succeeded.response().getNodeId() + " in the Prometheus format.",
-                    succeeded.response().getText());
-            if (succeeded.response().getLeftOutCount() > 0) {
-                contents.omit(name + ": the response was too large, so it lacks "
-                        + String.join(", ", succeeded.response().getLeftOutList())
-                        + "; see /metrics of the node");
-            }
-        } else if (result instanceof CallResult.Failed<GetMetricsResponse> failed) {
-            contents.omit(name + ": " + failed.failedAttempt().description());
+        if (result.response().isEmpty()) {
+            contents.omit(name + ": " + result.error());
+            return;
+        }
+        GetMetricsResponse metrics = result.response().get();
+        contents.add(name, "Metrics of node " + metrics.getNodeId() + " in the Prometheus format.", metrics.getText());
+        if (metrics.getLeftOutCount() > 0) {
+            contents.omit(name + ": the response was too large, so it lacks "
+                    + String.join(", ", metrics.getLeftOutList()) + "; see /metrics of the node");
         }
     }
 
@@ -170,19 +166,10 @@ final class BundleCollector {
     private <Q, A extends Message> void add(
             Endpoint node, MethodDescriptor<Q, A> method, Q question, String name, String about) {
         CallResult<A> result = cluster.callNode(node, method, question, cluster.timeout());
-        if (result instanceof CallResult.Succeeded<A> succeeded) {
-            contents.add(name, about, MessageJson.pretty(succeeded.response()));
-        } else if (result instanceof CallResult.Failed<A> failed) {
-            contents.omit(name + ": " + failed.failedAttempt().description());
-        }
-    }
-
-    private Optional<Endpoint> mostAdvanced(InspectionData data) {
-        return data.later().stream()
-                .filter(node -> node.status().isPresent())
-                .max(Comparator.comparingLong(node ->
-                        node.status().map(status -> status.getAppliedIndex()).orElse(0L)))
-                .map(this::place);
+        result.response()
+                .ifPresentOrElse(
+                        response -> contents.add(name, about, MessageJson.pretty(response)),
+                        () -> contents.omit(name + ": " + result.error()));
     }
 
     /**
@@ -195,7 +182,7 @@ final class BundleCollector {
     }
 
     private static String status(List<NodeView> nodes) {
-        return MessageJson.pretty(ClusterStatusJson.of(QuorumStatus.of(nodes), nodes));
+        return MessageJson.pretty(ClusterStatus.json(QuorumStatus.of(nodes), nodes));
     }
 
     private static String lines(List<String> lines) {

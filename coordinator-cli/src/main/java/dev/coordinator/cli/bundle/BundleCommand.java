@@ -1,8 +1,9 @@
 package dev.coordinator.cli.bundle;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
@@ -11,23 +12,15 @@ import dev.coordinator.cli.doctor.InspectionData;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Words;
+import dev.coordinator.client.internal.TextFiles;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,13 +41,11 @@ import picocli.CommandLine.Option;
             "The content is limited to 32 MiB before compression. Only the owner of the file may read it. The command"
                     + " also works when no node responds.",
         })
-public final class BundleCommand implements Callable<Integer> {
+public final class BundleCommand extends CliCommand {
 
     private static final Duration SPAN = Duration.ofSeconds(2);
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-
-    private final CommandContext context;
 
     @Option(
             names = "--out",
@@ -80,10 +71,6 @@ public final class BundleCommand implements Callable<Integer> {
     @Nullable
     private Path log;
 
-    public BundleCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         Instant now = Instant.now();
@@ -107,7 +94,7 @@ public final class BundleCommand implements Callable<Integer> {
         try {
             byte[] zip =
                     contents.zipped("Diagnostics of a Coordinator cluster, collected by coordctl at " + now + ".", now);
-            create(file, zip);
+            PrivateFiles.create(file, zip);
             context.printResult(
                     new JsonObjectBuilder()
                             .with("file", file.toString())
@@ -122,21 +109,6 @@ public final class BundleCommand implements Callable<Integer> {
         } catch (IOException failed) {
             context.printError(file + " can't be written: " + failed.getMessage() + ".");
             return ExitStatus.FAILED;
-        }
-    }
-
-    /** Creates the file. Never replaces one, and deletes it if it could not be written completely. */
-    private static void create(Path file, byte[] content) throws IOException {
-        try (SeekableByteChannel channel = Files.newByteChannel(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            try {
-                Channels.newOutputStream(channel).write(content);
-            } catch (IOException failed) {
-                Files.deleteIfExists(file);
-                throw failed;
-            }
         }
     }
 
@@ -168,23 +140,13 @@ public final class BundleCommand implements Callable<Integer> {
         try {
             contents.add(text.name(), text.about() + ", from " + text.source() + ".", reader.read());
         } catch (IOException failed) {
-            String trouble = text.source() + " can't be read: " + reason(failed);
+            String trouble = text.source() + " can't be read: " + TextFiles.reason(failed);
             if (named) {
                 throw new UsageException(option + ": " + trouble + ".");
             }
             contents.omit(text.name() + ": " + trouble + "; set another file with " + option
                     + ". Each node's log is on its own host: run this command there too");
         }
-    }
-
-    private static String reason(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return "there is no such file";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        return Optional.ofNullable(failure.getMessage()).orElse(failure.toString());
     }
 
     private String versions() {

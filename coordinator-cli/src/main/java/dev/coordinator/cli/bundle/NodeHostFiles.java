@@ -39,7 +39,6 @@ final class NodeHostFiles {
         return root.resolve(CONFIGURATION);
     }
 
-    /** Reads a configuration file. */
     static String readConfiguration(Path file) throws IOException {
         if (Files.size(file) > BundleContents.MAX_BYTES_OF_ONE) {
             throw new IOException("it is too large for a configuration");

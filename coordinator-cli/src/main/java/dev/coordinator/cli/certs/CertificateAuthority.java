@@ -29,6 +29,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /** Certificate authority that issues the certificates of nodes and clients. All keys are ECDSA on P-256. */
 record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
@@ -48,10 +49,8 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A certificate and its key. */
     record Issued(X509Certificate certificate, PrivateKey key) {}
 
-    /** Creates a new authority. */
     static CertificateAuthority create(String name, Instant now, Duration valid) {
         KeyPair keys = newKeys();
         X500NameBuilder subject = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, name);
@@ -116,8 +115,8 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         List<GeneralName> names = new ArrayList<>();
         certificateSubject
                 .hosts()
-                .forEach(host -> names.add(new GeneralName(
-                        CertificateSubject.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)));
+                .forEach(host -> names.add(
+                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)));
         names.add(new GeneralName(
                 GeneralName.uniformResourceIdentifier,
                 certificateSubject.isNode() ? RAFT_PEER : CLIENT + certificateSubject.name()));

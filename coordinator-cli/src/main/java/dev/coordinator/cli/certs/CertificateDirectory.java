@@ -1,13 +1,14 @@
 package dev.coordinator.cli.certs;
 
-import dev.coordinator.cli.text.TextFileReader;
+import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.client.internal.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
  * Directory of an authority and its certificates: {@code NAME.crt} and {@code NAME.key} of each, readable by their
@@ -33,9 +35,6 @@ final class CertificateDirectory {
     private static final String CERTIFICATE = ".crt";
     private static final String KEY = ".key";
     private static final int LINE = 64;
-    private static final int DNS = 2;
-    private static final int URI = 6;
-    private static final int ADDRESS = 7;
 
     private final Path path;
 
@@ -68,7 +67,7 @@ final class CertificateDirectory {
     CertificateAuthority authority() throws IOException {
         requireAuthority();
         X509Certificate certificate = read(certificate(AUTHORITY));
-        String text = TextFileReader.read(key(AUTHORITY));
+        String text = TextFiles.read(key(AUTHORITY));
         try {
             byte[] bytes = Base64.getMimeDecoder().decode(text.replaceAll("-----[A-Z ]+-----", ""));
             PrivateKey key = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes));
@@ -100,10 +99,11 @@ final class CertificateDirectory {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             for (List<?> each : names == null ? List.<List<?>>of() : names) {
                 int kind = each.get(0) instanceof Integer number ? number : -1;
-                if (kind == DNS || kind == ADDRESS) {
+                if (kind == GeneralName.dNSName || kind == GeneralName.iPAddress) {
                     hosts.add(String.valueOf(each.get(1)));
                 }
-                isNode |= kind == URI && CertificateAuthority.RAFT_PEER.equals(each.get(1));
+                isNode |= kind == GeneralName.uniformResourceIdentifier
+                        && CertificateAuthority.RAFT_PEER.equals(each.get(1));
             }
         } catch (CertificateParsingException e) {
             throw new IOException(name + CERTIFICATE + " can't be read: " + e.getMessage(), e);
@@ -145,8 +145,7 @@ final class CertificateDirectory {
     private static void write(Path file, String text, String permissions) throws IOException {
         Path partial = file.resolveSibling(file.getFileName() + ".partial");
         Files.deleteIfExists(partial);
-        Files.createFile(partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(partial, text, StandardOpenOption.WRITE);
+        PrivateFiles.create(partial, text.getBytes(StandardCharsets.US_ASCII));
         Files.setPosixFilePermissions(partial, PosixFilePermissions.fromString(permissions));
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.certs;
 
-import java.util.ArrayList;
-import java.util.Arrays;
+import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * Subject of a certificate: a node or a client.
@@ -17,9 +17,6 @@ record CertificateSubject(String name, List<String> hosts, boolean isNode) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_*]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?");
     private static final Pattern DIGITS = Pattern.compile("[0-9.]+");
-    private static final Pattern IPV4 =
-            Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)\\.){3}(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)");
-    private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
 
     CertificateSubject {
         hosts = List.copyOf(hosts);
@@ -36,27 +33,18 @@ record CertificateSubject(String name, List<String> hosts, boolean isNode) {
 
     /** Parses {@code NAME=HOST,...}. */
     static CertificateSubject node(String text) {
-        int equals = text.indexOf('=');
-        String name = equals < 0 ? text : text.substring(0, equals);
-        List<String> hosts = new ArrayList<>();
-        if (equals >= 0) {
-            Arrays.stream(text.substring(equals + 1).split(",", -1))
-                    .map(String::strip)
-                    .forEach(hosts::add);
-        }
-        return new CertificateSubject(name, hosts, true);
+        String[] parts = text.split("=", 2);
+        List<String> hosts =
+                parts.length < 2 ? List.of() : Splitter.on(',').trimResults().splitToList(parts[1]);
+        return new CertificateSubject(parts[0], hosts, true);
     }
 
     static CertificateSubject client(String name) {
         return new CertificateSubject(name, List.of(), false);
     }
 
-    static boolean isAddress(String host) {
-        return IPV4.matcher(host).matches() || IPV6.matcher(host).matches();
-    }
-
     private static void requireHost(String host) {
-        boolean good = isAddress(host)
+        boolean good = IPAddress.isValid(host)
                 || (HOST.matcher(host).matches() && !DIGITS.matcher(host).matches());
         if (!good) {
             throw new IllegalArgumentException("'" + host + "' is not a host name or address");

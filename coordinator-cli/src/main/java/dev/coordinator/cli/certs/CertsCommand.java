@@ -2,7 +2,7 @@ package dev.coordinator.cli.certs;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,12 +39,10 @@ import picocli.CommandLine.Parameters;
             "Copy ca.crt, NAME.crt and NAME.key to the machine of each node and client. Keep ca.key off these machines:"
                     + " it can issue a certificate for any node and any client.",
         })
-public final class CertsCommand implements Callable<Integer> {
+public final class CertsCommand extends CliCommand {
 
     private static final int DAYS_A_YEAR = 365;
     private static final int MAX_DAYS = 100 * DAYS_A_YEAR;
-
-    private final CommandContext context;
 
     @Parameters(paramLabel = "DIR", description = "Directory of the files; created if it does not exist.")
     private Path path = Path.of("");
@@ -91,10 +88,6 @@ public final class CertsCommand implements Callable<Integer> {
             order = 6,
             description = "Name of a new authority. Default: ${DEFAULT-VALUE}.")
     private String authorityName = "Coordinator authority";
-
-    public CertsCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {
@@ -158,7 +151,7 @@ public final class CertsCommand implements Callable<Integer> {
     private void issue(CertificateDirectory directory, List<CertificateSubject> subjects)
             throws IOException, GeneralSecurityException {
         Instant now = Instant.now();
-        CertsReport report = new CertsReport(context, directory);
+        Path authorityFile = directory.certificate(CertificateDirectory.AUTHORITY);
         directory.create();
         CertificateAuthority authority;
         if (directory.has(CertificateDirectory.AUTHORITY)) {
@@ -166,68 +159,33 @@ public final class CertsCommand implements Callable<Integer> {
         } else {
             authority = CertificateAuthority.create(authorityName, now, Duration.ofDays(authorityDays));
             directory.write(CertificateDirectory.AUTHORITY, authority.certificate(), authority.key(), false);
-            report.authority(authorityDays);
+            context.printUnlessJson("Authority " + authorityFile + ", valid for " + authorityDays + " days; keep "
+                    + directory.key(CertificateDirectory.AUTHORITY) + " off the nodes.");
         }
         for (CertificateSubject subject : subjects) {
             CertificateAuthority.Issued issued = authority.issue(subject, now, Duration.ofDays(days));
             directory.write(subject.name(), issued.certificate(), issued.key(), renew);
-            report.issued(subject, days);
+            context.printUnlessJson((subject.isNode() ? "Node " : "Client ") + directory.certificate(subject.name())
+                    + (subject.hosts().isEmpty() ? "" : " for " + String.join(", ", subject.hosts())) + ", valid for "
+                    + days + " days.");
         }
-        report.finish();
+        List<Struct> created =
+                subjects.stream().map(each -> json(directory, each)).toList();
+        context.printIfJson(new JsonObjectBuilder()
+                .with("authority", authorityFile.toString())
+                .with("made", created)
+                .build());
     }
 
-    /** Printer for the results: as text for each certificate, or as JSON at the end. */
-    static final class CertsReport {
-
-        private final CommandContext context;
-        private final CertificateDirectory directory;
-        private final List<Struct> made = new ArrayList<>();
-
-        CertsReport(CommandContext context, CertificateDirectory directory) {
-            this.context = context;
-            this.directory = directory;
-        }
-
-        void authority(int days) {
-            if (!context.json()) {
-                context.printWrapped(
-                        "Authority " + directory.certificate(CertificateDirectory.AUTHORITY) + ", valid for "
-                                + days + " days; keep " + directory.key(CertificateDirectory.AUTHORITY)
-                                + " off the nodes.");
-            }
-        }
-
-        void issued(CertificateSubject subject, int days) {
-            if (!context.json()) {
-                context.printWrapped((subject.isNode() ? "Node " : "Client ")
-                        + directory.certificate(subject.name())
-                        + (subject.hosts().isEmpty() ? "" : " for " + String.join(", ", subject.hosts()))
-                        + ", valid for "
-                        + days + " days.");
-                return;
-            }
-            made.add(new JsonObjectBuilder()
-                    .with("name", subject.name())
-                    .with("node", subject.isNode())
-                    .with(
-                            "hosts",
-                            Values.of(subject.hosts().stream().map(Values::of).toList()))
-                    .with("certificate", directory.certificate(subject.name()).toString())
-                    .with("key", directory.key(subject.name()).toString())
-                    .build());
-        }
-
-        void finish() {
-            if (context.json()) {
-                context.printJson(new JsonObjectBuilder()
-                        .with(
-                                "authority",
-                                directory
-                                        .certificate(CertificateDirectory.AUTHORITY)
-                                        .toString())
-                        .with("made", made)
-                        .build());
-            }
-        }
+    private static Struct json(CertificateDirectory directory, CertificateSubject subject) {
+        return new JsonObjectBuilder()
+                .with("name", subject.name())
+                .with("node", subject.isNode())
+                .with(
+                        "hosts",
+                        Values.of(subject.hosts().stream().map(Values::of).toList()))
+                .with("certificate", directory.certificate(subject.name()).toString())
+                .with("key", directory.key(subject.name()).toString())
+                .build();
     }
 }

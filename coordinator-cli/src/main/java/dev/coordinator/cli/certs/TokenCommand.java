@@ -1,22 +1,18 @@
 package dev.coordinator.cli.certs;
 
+import com.google.common.hash.Hashing;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.command.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,14 +31,12 @@ import picocli.CommandLine.Option;
             "  coordctl token --of ops.token",
             "  coordctl pools --token-file ops.token"
         })
-public final class TokenCommand implements Callable<Integer> {
+public final class TokenCommand extends CliCommand {
 
     private static final int RANDOM_BYTES = 32;
 
     /** Prefix by which a leaked token can be recognized. */
     private static final String PREFIX = "coord_";
-
-    private final CommandContext context;
 
     @Option(
             names = "--out",
@@ -59,10 +53,6 @@ public final class TokenCommand implements Callable<Integer> {
             description = "Print the hash of the token in this file, instead of creating a token.")
     @Nullable
     private Path existing;
-
-    public TokenCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {
@@ -84,8 +74,7 @@ public final class TokenCommand implements Callable<Integer> {
 
     private int write(Path file, String token) {
         try {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(file, token + "\n", StandardOpenOption.WRITE);
+            PrivateFiles.create(file, (token + "\n").getBytes(StandardCharsets.US_ASCII));
         } catch (FileAlreadyExistsException there) {
             context.printError(file + " already exists. Nothing was changed.");
             return ExitStatus.FAILED.code();
@@ -126,11 +115,6 @@ public final class TokenCommand implements Callable<Integer> {
     }
 
     private static String hash(String token) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-            return "sha256:" + HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return "sha256:" + Hashing.sha256().hashString(token, StandardCharsets.UTF_8);
     }
 }

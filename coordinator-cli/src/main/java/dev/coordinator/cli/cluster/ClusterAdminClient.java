@@ -1,6 +1,5 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
@@ -14,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -53,7 +53,7 @@ final class ClusterAdminClient {
      * @throws ClusterUnavailableException if no node responds
      */
     ClusterStatus initialStatus() {
-        return initialStatus(timeLeft().dividedBy(STATUS_TIMEOUT_DIVISOR));
+        return readStatus(timeLeft().dividedBy(STATUS_TIMEOUT_DIVISOR));
     }
 
     /**
@@ -62,16 +62,12 @@ final class ClusterAdminClient {
      * @throws ClusterUnavailableException if no node responds
      */
     ClusterStatus currentStatus() {
-        return initialStatus(context.timeout());
+        return readStatus(context.timeout());
     }
 
-    private ClusterStatus initialStatus(Duration timeout) {
+    private ClusterStatus readStatus(Duration timeout) {
         try (ClusterClient cluster = context.clusterClient()) {
-            ClusterStatus clusterStatus = ClusterStatus.collect(cluster, timeout);
-            if (clusterStatus.hasNoResponse()) {
-                throw new ClusterUnavailableException(clusterStatus.failures());
-            }
-            return clusterStatus;
+            return ClusterStatus.collect(cluster, timeout).requireResponse();
         }
     }
 
@@ -80,8 +76,7 @@ final class ClusterAdminClient {
         try (ClusterClient cluster = context.clusterClient(List.of(place), context.timeout())) {
             CallResult<StatusResponse> result = cluster.callNode(
                     place, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), context.timeout());
-            return result instanceof CallResult.Succeeded<StatusResponse> succeeded
-                    && succeeded.response().getNodeId().equals(node);
+            return result.response().map(StatusResponse::getNodeId).equals(Optional.of(node));
         }
     }
 
@@ -105,7 +100,6 @@ final class ClusterAdminClient {
         return call(leaderFirst, method, word);
     }
 
-    /** Sends a request to one node. */
     <Q, A> A callNode(Endpoint node, MethodDescriptor<Q, A> method, Q word) {
         return call(List.of(node), method, word);
     }
@@ -123,7 +117,7 @@ final class ClusterAdminClient {
                 if (!noted) {
                     context.printNotice("coordctl: The cluster can't reach the node yet; retrying.");
                 }
-                new CancellationSignal().sleep(RETRY_INTERVAL);
+                ClusterClient.sleep(RETRY_INTERVAL.toNanos());
             }
         }
     }

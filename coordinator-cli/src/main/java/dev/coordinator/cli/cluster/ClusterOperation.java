@@ -1,9 +1,8 @@
 package dev.coordinator.cli.cluster;
 
-import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.Words;
@@ -20,26 +19,19 @@ import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.RemoveNodeRequest;
 import dev.coordinator.v1.StatusResponse;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command that changes the nodes of the cluster on behalf of an operator. The short ones are in this file. */
-public abstract class ClusterOperation implements Callable<Integer> {
-
-    final CommandContext context;
+public abstract class ClusterOperation extends CliCommand {
 
     @Mixin
     final RequesterOptions author = new RequesterOptions();
 
-    ClusterOperation(CommandContext context) {
-        this.context = context;
-    }
-
     final void addNode(ClusterAdminClient admin, String node, NodeAddressOptions place) {
-        printIfJson(admin.callLeader(
+        context.printIfJson(admin.callLeader(
                 ClusterOperationsServiceGrpc.getAddNodeMethod(),
                 AddNodeRequest.newBuilder()
                         .setNodeId(node)
@@ -51,19 +43,13 @@ public abstract class ClusterOperation implements Callable<Integer> {
     }
 
     final void removeNode(ClusterAdminClient admin, String node) {
-        printIfJson(admin.callLeader(
+        context.printIfJson(admin.callLeader(
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 RemoveNodeRequest.newBuilder()
                         .setNodeId(node)
                         .setRequestedBy(author.requestedBy(context))
                         .setComment(author.comment())
                         .build()));
-    }
-
-    private void printIfJson(MessageOrBuilder response) {
-        if (context.json()) {
-            context.printJson(response);
-        }
     }
 
     /** Tells the operator what to do after a node was removed for good. */
@@ -155,10 +141,6 @@ public abstract class ClusterOperation implements Callable<Integer> {
         @Mixin
         private final WaitOptions wait = new WaitOptions();
 
-        public AddNodeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             ClusterAdminClient admin = new ClusterAdminClient(context);
@@ -194,10 +176,6 @@ public abstract class ClusterOperation implements Callable<Integer> {
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
-
-        public RemoveNodeCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -245,10 +223,6 @@ public abstract class ClusterOperation implements Callable<Integer> {
         @Mixin
         private final WaitOptions wait = new WaitOptions();
 
-        public MoveNodeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             ClusterAdminClient admin = new ClusterAdminClient(context);
@@ -295,10 +269,6 @@ public abstract class ClusterOperation implements Callable<Integer> {
                 "  coordctl cluster finalize-upgrade --comment \"release 2\"",
             })
     public static final class FinalizeUpgradeCommand extends ClusterOperation {
-
-        public FinalizeUpgradeCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {

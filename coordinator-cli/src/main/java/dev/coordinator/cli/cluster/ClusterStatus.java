@@ -5,6 +5,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.MessageJson;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -110,19 +112,15 @@ public final class ClusterStatus {
 
     /** Failed requests, in the order in which they were sent. */
     List<FailedAttempt> failures() {
-        List<FailedAttempt> failures = new ArrayList<>();
-        for (CallResult<StatusResponse> result : results.values()) {
-            if (result instanceof CallResult.Failed<StatusResponse> failed) {
-                failures.add(failed.failedAttempt());
-            }
-        }
-        return failures;
+        return results.values().stream()
+                .flatMap(result -> result.failure().stream())
+                .toList();
     }
 
     private void add(Endpoint endpoint, CallResult<StatusResponse> result) {
         results.put(endpoint, result);
-        if (result instanceof CallResult.Succeeded<StatusResponse> succeeded) {
-            StatusResponse status = succeeded.response();
+        if (result.response().isPresent()) {
+            StatusResponse status = result.response().get();
             statuses.putIfAbsent(status.getNodeId(), status);
             endpointsByNode.putIfAbsent(status.getNodeId(), endpoint);
             list(status);
@@ -142,13 +140,23 @@ public final class ClusterStatus {
         }
     }
 
-    /** Whether no node responded. */
-    boolean hasNoResponse() {
-        return statuses.isEmpty();
+    /** @throws ClusterUnavailableException if no node responded */
+    ClusterStatus requireResponse() {
+        if (statuses.isEmpty()) {
+            throw new ClusterUnavailableException(failures());
+        }
+        return this;
+    }
+
+    /** The responding node with the highest applied index. */
+    public Optional<String> mostAdvanced() {
+        return statuses.values().stream()
+                .max(Comparator.comparingLong(StatusResponse::getAppliedIndex))
+                .map(StatusResponse::getNodeId);
     }
 
     /** The node that a majority follows; empty if there is none. */
-    String leaderId() {
+    public String leaderId() {
         QuorumStatus quorum = QuorumStatus.of(nodes());
         return quorum.hasQuorum() ? quorum.leader() : "";
     }
@@ -157,7 +165,6 @@ public final class ClusterStatus {
         return statusOf(leaderId());
     }
 
-    /** The endpoint of the leader. */
     Optional<Endpoint> leaderEndpoint() {
         return endpointOf(leaderId());
     }
@@ -221,11 +228,10 @@ public final class ClusterStatus {
     }
 
     private String trouble(Endpoint endpoint) {
-        CallResult<StatusResponse> result = results.get(endpoint);
-        if (result instanceof CallResult.Failed<StatusResponse> failed) {
-            return failed.failedAttempt().description();
-        }
-        return "another node responds there";
+        return Optional.ofNullable(results.get(endpoint))
+                .flatMap(CallResult::failure)
+                .map(FailedAttempt::description)
+                .orElse("another node responds there");
     }
 
     private static Optional<Endpoint> endpoint(Node node) {
@@ -254,37 +260,32 @@ public final class ClusterStatus {
     }
 
     /** JSON of the quorum status and of every node's own response. */
-    public static final class ClusterStatusJson {
+    public static Struct json(QuorumStatus quorum, List<NodeView> nodes) {
+        return new JsonObjectBuilder()
+                .with("clusterId", quorum.isOneCluster() ? quorum.clusters().get(0) : "")
+                .with("leaderId", quorum.hasQuorum() ? quorum.leader() : "")
+                .with("quorum", quorum.hasQuorum())
+                .with("nodes", nodes.stream().map(ClusterStatus::json).toList())
+                .build();
+    }
 
-        private ClusterStatusJson() {}
+    private static Struct json(NodeView node) {
+        JsonObjectBuilder json = new JsonObjectBuilder()
+                .with("nodeId", node.nodeId())
+                .with("apiAddress", node.apiAddress())
+                .with("reachable", node.status().isPresent())
+                .with("problem", node.error());
+        node.status().ifPresent(status -> json.with("status", struct(status)));
+        return json.build();
+    }
 
-        public static Struct of(QuorumStatus quorum, List<NodeView> nodes) {
-            return new JsonObjectBuilder()
-                    .with("clusterId", quorum.isOneCluster() ? quorum.clusters().get(0) : "")
-                    .with("leaderId", quorum.hasQuorum() ? quorum.leader() : "")
-                    .with("quorum", quorum.hasQuorum())
-                    .with("nodes", nodes.stream().map(ClusterStatusJson::of).toList())
-                    .build();
+    private static Struct struct(StatusResponse status) {
+        Struct.Builder struct = Struct.newBuilder();
+        try {
+            JsonFormat.parser().merge(MessageJson.line(status), struct);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the JSON of a response can't be parsed", e);
         }
-
-        private static Struct of(NodeView node) {
-            JsonObjectBuilder json = new JsonObjectBuilder()
-                    .with("nodeId", node.nodeId())
-                    .with("apiAddress", node.apiAddress())
-                    .with("reachable", node.status().isPresent())
-                    .with("problem", node.error());
-            node.status().ifPresent(status -> json.with("status", struct(status)));
-            return json.build();
-        }
-
-        private static Struct struct(StatusResponse status) {
-            Struct.Builder struct = Struct.newBuilder();
-            try {
-                JsonFormat.parser().merge(MessageJson.line(status), struct);
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("the JSON of a response can't be parsed", e);
-            }
-            return struct.build();
-        }
+        return struct.build();
     }
 }

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
@@ -9,7 +9,6 @@ import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.v1.ListenerCertificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -29,13 +28,7 @@ import picocli.CommandLine.Command;
             "Exit status: 0 if a majority of the voters follows one leader, 4 if not, 1 if nodes",
             "of different clusters respond. Warnings don't change it.",
         })
-public final class ClusterStatusCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    public ClusterStatusCommand(CommandContext context) {
-        this.context = context;
-    }
+public final class ClusterStatusCommand extends CliCommand {
 
     @Override
     public Integer call() {
@@ -50,7 +43,7 @@ public final class ClusterStatusCommand implements Callable<Integer> {
         if (!lines.isEmpty()) {
             lines.add("");
         }
-        lines.addAll(NodeHealthTable.of(clusterStatus, context.wide()).lines(context.screen()));
+        lines.addAll(NodeTable.health(clusterStatus, context.wide()).lines(context.screen()));
         Table certificates = certificates(clusterStatus, now);
         if (!certificates.isEmpty()) {
             lines.add("");

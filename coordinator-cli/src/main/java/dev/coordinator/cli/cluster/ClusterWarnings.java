@@ -15,7 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Warnings about the cluster: the nodes' own findings, and what only a comparison shows; critical ones first. */
+/**
+ * Warnings about the cluster: the nodes' own findings, and what only a comparison shows; critical ones first.
+ *
+ * <p>They need only one status of each node. The checks of doctor compare two, which takes seconds.
+ */
 public final class ClusterWarnings {
 
     /** A wall clock that differs by more makes histories misleading. */
@@ -61,7 +65,7 @@ public final class ClusterWarnings {
     }
 
     private void node(NodeView node, long nowMillis) {
-        String name = node.nodeId().isEmpty() ? node.apiAddress() : node.nodeId();
+        String name = node.name();
         if (node.status().isEmpty()) {
             warning(name + " does not respond: " + node.error());
             return;

@@ -4,7 +4,6 @@ import com.google.protobuf.Struct;
 import dev.coordinator.cli.cluster.ClusterStatus.RemainingVoters;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.Words;
@@ -47,10 +46,6 @@ public final class DrainNodeCommand extends ClusterOperation {
     @Mixin
     private final WaitOptions wait = new WaitOptions();
 
-    public DrainNodeCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         ClusterAdminClient admin = new ClusterAdminClient(context);
@@ -74,9 +69,7 @@ public final class DrainNodeCommand extends ClusterOperation {
         admin.callNode(place, ClusterOperationsServiceGrpc.getDrainNodeMethod(), drain());
         OperationWatcher watcher = new OperationWatcher(context, admin);
         ExitStatus end = wait.shouldWait() ? watcher.await(wait.timeout(), this::drained) : ExitStatus.OK;
-        if (context.json()) {
-            context.printJson(outcome(watcher.lastStatus().orElse(clusterStatus), true, watcher.isDone()));
-        }
+        context.printIfJson(outcome(watcher.lastStatus().orElse(clusterStatus), true, watcher.isDone()));
         return end.code();
     }
 

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
@@ -14,7 +14,6 @@ import dev.coordinator.v1.ListVerificationKeysRequest;
 import dev.coordinator.v1.RotateSigningKeysRequest;
 import dev.coordinator.v1.RotateSigningKeysResponse;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,25 +30,19 @@ import picocli.CommandLine.Option;
             "  coordctl cluster keys",
             "  coordctl cluster keys -o json > coordinator.jwks",
         })
-public final class KeysCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    public KeysCommand(CommandContext context) {
-        this.context = context;
-    }
+public final class KeysCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        JsonWebKeySet keys = context.withCluster(cluster -> cluster.read(
-                ClusterServiceGrpc.getListVerificationKeysMethod(), ListVerificationKeysRequest.getDefaultInstance()));
-        if (context.json()) {
-            context.printJson(keys);
-        } else if (keys.getKeysCount() == 0) {
-            context.printNotice("There are no keys yet. Each node creates its key soon after it starts.");
-        } else {
-            context.print(table(keys).lines(context.screen()));
-        }
+        JsonWebKeySet keys = context.read(
+                ClusterServiceGrpc.getListVerificationKeysMethod(), ListVerificationKeysRequest.getDefaultInstance());
+        context.printResult(keys, () -> {
+            if (keys.getKeysCount() == 0) {
+                context.printNotice("There are no keys yet. Each node creates its key soon after it starts.");
+            } else {
+                context.print(table(keys).lines(context.screen()));
+            }
+        });
         return 0;
     }
 
@@ -81,10 +74,6 @@ public final class KeysCommand implements Callable<Integer> {
 
         @Option(names = "--yes", description = "Do not ask for confirmation.")
         private boolean yes;
-
-        public RotateKeysCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {

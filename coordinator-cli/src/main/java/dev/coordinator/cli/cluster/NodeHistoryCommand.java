@@ -1,28 +1,24 @@
 package dev.coordinator.cli.cluster;
 
 import com.google.protobuf.util.Timestamps;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
-import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.TimestampText;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;
 import dev.coordinator.v1.NodeChange;
 import java.time.ZoneId;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -41,57 +37,44 @@ import picocli.CommandLine.Command;
             "Drains and leadership transfers are not included, because they don't change the list",
             "of nodes. They are in the log of the node that handled them.",
         })
-public final class NodeHistoryCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    public NodeHistoryCommand(CommandContext context) {
-        this.context = context;
-    }
+public final class NodeHistoryCommand extends CliCommand {
 
     @Override
     public Integer call() {
         ListNodeChangesResponse newest = context.withCluster(cluster -> newest(cluster));
-        if (context.json()) {
-            context.printJson(newest);
-        } else if (newest.getChangesCount() == 0) {
-            context.printNotice("No node was added, removed or moved since the cluster was created.");
-        } else {
-            context.print(table(newest.getChangesList(), context.wide(), context.zone())
-                    .lines(context.screen()));
-        }
+        context.printResult(newest, () -> {
+            if (newest.getChangesCount() == 0) {
+                context.printNotice("No node was added, removed or moved since the cluster was created.");
+            } else {
+                context.print(table(newest.getChangesList(), context.wide(), context.zone())
+                        .lines(context.screen()));
+            }
+        });
         return 0;
     }
 
     private static ListNodeChangesResponse newest(ClusterClient cluster) {
-        ClusterStatus clusterStatus = ClusterStatus.collect(cluster);
-        if (clusterStatus.hasNoResponse()) {
-            throw new ClusterUnavailableException(clusterStatus.failures());
-        }
-        Set<Endpoint> answering =
-                new LinkedHashSet<>(clusterStatus.endpointsByNode().values());
-        List<ListNodeChangesResponse> answers = new ArrayList<>();
-        List<FailedAttempt> failures = new ArrayList<>();
-        for (CallResult<ListNodeChangesResponse> result : cluster.callEach(
-                        answering,
+        Collection<Endpoint> nodes = ClusterStatus.collect(cluster)
+                .requireResponse()
+                .endpointsByNode()
+                .values();
+        Collection<CallResult<ListNodeChangesResponse>> results = cluster.callEach(
+                        nodes,
                         ClusterServiceGrpc.getListNodeChangesMethod(),
                         ListNodeChangesRequest.getDefaultInstance(),
                         cluster.timeout())
-                .values()) {
-            if (result instanceof CallResult.Succeeded<ListNodeChangesResponse> succeeded) {
-                answers.add(succeeded.response());
-            } else if (result instanceof CallResult.Failed<ListNodeChangesResponse> failed) {
-                failures.add(failed.failedAttempt());
-            }
-        }
-        return answers.stream()
+                .values();
+        return results.stream()
+                .flatMap(result -> result.response().stream())
                 .max(Comparator.comparingLong(ListNodeChangesResponse::getRosterVersion))
-                .orElseThrow(() -> new ClusterUnavailableException(failures));
+                .orElseThrow(() -> new ClusterUnavailableException(results.stream()
+                        .flatMap(result -> result.failure().stream())
+                        .toList()));
     }
 
     private static Table table(List<NodeChange> changes, boolean wide, ZoneId zone) {
         return new Columns<NodeChange>()
-                .add("TIME", change -> TimestampText.of(Timestamps.fromMillis(change.getWallTimeMs()), zone))
+                .add("TIME", change -> Words.timestamp(Timestamps.fromMillis(change.getWallTimeMs()), zone))
                 .add("NODE", change -> change.getNode().getNodeId())
                 .add("WHAT", NodeHistoryCommand::kind)
                 .add("BY", NodeChange::getRequestedBy)

@@ -77,6 +77,11 @@ public record NodeView(
         return status.filter(StatusResponse::getDraining).isPresent();
     }
 
+    /** The id of the node; its address if the id is unknown. */
+    public String name() {
+        return nodeId.isEmpty() ? apiAddress : nodeId;
+    }
+
     /** The leader that the node follows; empty if it follows none. */
     String leader() {
         return status.filter(view ->

@@ -91,7 +91,6 @@ final class OperationWatcher {
         }
     }
 
-    /** The latest status of the cluster. */
     Optional<ClusterStatus> lastStatus() {
         return lastStatus;
     }

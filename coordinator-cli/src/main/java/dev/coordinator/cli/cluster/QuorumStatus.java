@@ -73,6 +73,13 @@ public record QuorumStatus(
         return isOneCluster() && followers > voters / 2;
     }
 
+    /** Why not even a stale read is possible; empty if it is. */
+    public Optional<String> unreadableReason() {
+        return isOneCluster()
+                ? Optional.empty()
+                : Optional.of(responding == 0 ? "no node responds" : "nodes of different clusters respond");
+    }
+
     public String summary() {
         int members = nodes - outside;
         String answered = (responding - outside) + " of " + members

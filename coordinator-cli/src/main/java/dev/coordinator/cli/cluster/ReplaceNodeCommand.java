@@ -2,7 +2,6 @@ package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeStanding;
@@ -48,10 +47,6 @@ public final class ReplaceNodeCommand extends ClusterOperation {
 
     @Mixin
     private final WaitOptions wait = new WaitOptions();
-
-    public ReplaceNodeCommand(CommandContext context) {
-        super(context);
-    }
 
     @Override
     public Integer call() {

@@ -1,13 +1,12 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.cluster.ClusterStatus.ClusterStatusJson;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 
@@ -24,13 +23,7 @@ import picocli.CommandLine.Command;
             "Exit status: 0 if a majority of the voters follows one leader, 4 if not, 1 if nodes of different",
             "clusters respond.",
         })
-public final class StatusCommand implements Callable<Integer> {
-
-    private final CommandContext context;
-
-    public StatusCommand(CommandContext context) {
-        this.context = context;
-    }
+public final class StatusCommand extends CliCommand {
 
     @Override
     public Integer call() {
@@ -49,14 +42,13 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterStatus clusterStatus = context.withCluster(ClusterStatus::collect);
         List<NodeView> nodes = clusterStatus.nodes();
         QuorumStatus quorum = QuorumStatus.of(nodes);
-        if (context.json()) {
-            context.printJson(ClusterStatusJson.of(quorum, nodes));
-        } else if (quorum.responding() == 0) {
+        if (quorum.responding() == 0 && !context.json()) {
             return reportNoStatus(context, clusterStatus.failures()).code();
-        } else {
+        }
+        context.printResult(ClusterStatus.json(quorum, nodes), () -> {
             context.printWrapped(quorum.summary());
             context.print(table.apply(clusterStatus, quorum));
-        }
+        });
         if (quorum.hasQuorum()) {
             return ExitStatus.OK.code();
         }

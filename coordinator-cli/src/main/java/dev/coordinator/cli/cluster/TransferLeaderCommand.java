@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
+import com.google.protobuf.Struct;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -38,17 +38,13 @@ public final class TransferLeaderCommand extends ClusterOperation {
     @Mixin
     private final WaitOptions wait = new WaitOptions();
 
-    public TransferLeaderCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         ClusterStatus clusterStatus = admin.initialStatus();
         String before = clusterStatus.leaderId();
         if (!to.isEmpty() && to.equals(before)) {
-            print(to + " is the leader already.", result(clusterStatus, before, false));
+            context.printResult(result(clusterStatus, before, false), to + " is the leader already.");
             return 0;
         }
         if (clusterStatus.nodes().stream().anyMatch(node -> node.nodeId().equals(to) && node.isDraining())) {
@@ -67,7 +63,7 @@ public final class TransferLeaderCommand extends ClusterOperation {
         // The leader may have changed before the request reached it. Older nodes don't report the former leader.
         String former = begun.getFormerLeaderId().isEmpty() ? before : begun.getFormerLeaderId();
         if (!wait.shouldWait()) {
-            print("", result(clusterStatus, former, false));
+            context.printIfJson(result(clusterStatus, former, false));
             return 0;
         }
         OperationWatcher watcher = new OperationWatcher(context, admin);
@@ -76,19 +72,12 @@ public final class TransferLeaderCommand extends ClusterOperation {
                 later -> moved(later, former),
                 "Leadership was not transferred" + (to.isEmpty() ? "" : " to " + to)
                         + ". Check 'coordctl cluster status', then try again.");
-        print("", result(watcher.lastStatus().orElse(clusterStatus), former, watcher.isDone() && !former.equals(to)));
+        context.printIfJson(
+                result(watcher.lastStatus().orElse(clusterStatus), former, watcher.isDone() && !former.equals(to)));
         return end.code();
     }
 
-    private void print(String sentence, JsonObjectBuilder result) {
-        if (context.json()) {
-            context.printJson(result.build());
-        } else if (!sentence.isEmpty()) {
-            context.printWrapped(sentence);
-        }
-    }
-
-    private static JsonObjectBuilder result(ClusterStatus clusterStatus, String before, boolean moved) {
+    private static Struct result(ClusterStatus clusterStatus, String before, boolean moved) {
         return new JsonObjectBuilder()
                 .with("moved", moved)
                 .with("leaderId", clusterStatus.leaderId())
@@ -98,7 +87,8 @@ public final class TransferLeaderCommand extends ClusterOperation {
                         clusterStatus
                                 .leaderStatus()
                                 .map(StatusResponse::getTerm)
-                                .orElse(0L));
+                                .orElse(0L))
+                .build();
     }
 
     private Progress moved(ClusterStatus clusterStatus, String former) {

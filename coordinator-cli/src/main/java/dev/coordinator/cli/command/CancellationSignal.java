@@ -20,18 +20,17 @@ public final class CancellationSignal {
         return cancelled.getCount() == 0;
     }
 
-    /** Sleeps for this time, or until cancelled. */
-    public void sleep(Duration pause) {
+    /** Sleeps for this time, or until cancelled. Returns false if cancelled. */
+    public boolean sleep(Duration pause) {
         try {
-            boolean stopped = cancelled.await(pause.toNanos(), TimeUnit.NANOSECONDS);
-            assert stopped == isCancelled() || isCancelled();
+            return !cancelled.await(pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             cancelled.countDown();
+            return false;
         }
     }
 
-    /** Cancels the work. */
     public void cancel() {
         cancelled.countDown();
         context.cancel(null);

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.command;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.command.Environment.InterruptSource;
 import dev.coordinator.cli.command.ResolvedOptions.OutputFormat;
@@ -8,14 +9,14 @@ import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextFileReader;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.token.ClientToken;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,7 +78,7 @@ public final class CommandContext {
 
     /** Returns a client for the cluster; it connects on first use. The caller closes it. */
     public ClusterClient clusterClient() {
-        resolved.output(); // An invalid -o must be reported before the cluster is changed.
+        validateOutputFormat();
         return clusterClient(resolved.endpoints(), resolved.timeout());
     }
 
@@ -91,6 +92,11 @@ public final class CommandContext {
         try (ClusterClient cluster = clusterClient()) {
             return requests.apply(cluster);
         }
+    }
+
+    /** Sends one request that changes nothing. */
+    public <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
+        return withCluster(cluster -> cluster.read(method, request));
     }
 
     /**
@@ -118,7 +124,7 @@ public final class CommandContext {
     public static ClientToken tokenIn(Path file) {
         return ClientToken.from(() -> {
             try {
-                return TextFileReader.unquoted(TextFileReader.read(file));
+                return Profile.unquoted(TextFiles.read(file));
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);
             }
@@ -137,6 +143,11 @@ public final class CommandContext {
 
     public Duration timeout() {
         return resolved.timeout();
+    }
+
+    /** Reports an invalid {@code -o} now, before any work is done. */
+    public void validateOutputFormat() {
+        resolved.output();
     }
 
     public boolean json() {
@@ -208,18 +219,9 @@ public final class CommandContext {
     public void onInterrupt(Runnable action, Duration atMost) {
         interrupts().onInterrupt(() -> {
             action.run();
-            awaitFinalOutput(atMost);
+            // If the output is blocked, the process exits without the rest of it.
+            boolean unused = Uninterruptibles.awaitUninterruptibly(finished, atMost.toNanos(), TimeUnit.NANOSECONDS);
         });
-    }
-
-    private void awaitFinalOutput(Duration atMost) {
-        try {
-            if (!finished.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-                return; // The output is blocked: exit without the rest of it.
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Signals that the command has written its last output. */
@@ -227,17 +229,14 @@ public final class CommandContext {
         finished.countDown();
     }
 
-    /** Prints one line of the result and flushes. Returns false if the output is closed. */
-    public boolean print(String line) {
-        PrintWriter out = environment.out();
-        out.println(line);
-        return !out.checkError();
+    /** Prints one line of the result, and flushes. */
+    public void print(String line) {
+        print(List.of(line));
     }
 
-    /** Prints sentences of the result, wrapped at the width of the terminal. Returns false if the output is closed. */
-    public boolean printWrapped(String sentences) {
+    /** Prints sentences of the result, wrapped at the width of the terminal. */
+    public void printWrapped(String sentences) {
         print(screen().lines(SanitizedText.of(sentences)));
-        return !environment.out().checkError();
     }
 
     public void print(List<String> lines) {
@@ -263,20 +262,42 @@ public final class CommandContext {
 
     /** Prints a result: as JSON with {@code -o json}, otherwise as sentences, wrapped at the width of the terminal. */
     public void printResult(MessageOrBuilder result, String sentences) {
-        printResult(result, screen().lines(SanitizedText.of(sentences)));
+        printResult(result, () -> printWrapped(sentences));
     }
 
     /** As above, with lines such as those of a table. */
     public void printResult(MessageOrBuilder result, List<String> lines) {
+        printResult(result, () -> print(lines));
+    }
+
+    /** As above, with any text. */
+    public void printResult(MessageOrBuilder result, Runnable printText) {
         if (json()) {
-            printJson(result);
+            print(MessageJson.pretty(result));
         } else {
-            print(lines);
+            printText.run();
         }
     }
 
-    public void printJson(MessageOrBuilder message) {
-        print(MessageJson.pretty(message));
+    /** Prints a result that has no text. */
+    public void printIfJson(MessageOrBuilder result) {
+        printResult(result, List.of());
+    }
+
+    public void printUnlessJson(String sentences) {
+        if (!json()) {
+            printWrapped(sentences);
+        }
+    }
+
+    /** Prints one of several results, as one line of JSON or as text. Returns false if the output is closed. */
+    public boolean printEvent(MessageOrBuilder event, Runnable printText) {
+        if (json()) {
+            print(MessageJson.line(event));
+        } else {
+            printText.run();
+        }
+        return !environment.out().checkError();
     }
 
     /** Prints a line to standard error, unless {@code --quiet} is set. */

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.command;
 
+import com.google.common.base.Throwables;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ErrorDetails;
 import dev.coordinator.cli.connection.ErrorDetails.Violation;
@@ -10,8 +11,6 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Words;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +29,7 @@ public final class ErrorReporter {
     /** Prints the error and returns the exit status of the process. */
     public ExitStatus report(Exception failure) {
         if (context.debug()) {
-            StringWriter trace = new StringWriter();
-            failure.printStackTrace(new PrintWriter(trace));
-            context.printDiagnostic(trace.toString());
+            context.printDiagnostic(Throwables.getStackTraceAsString(failure));
         }
         if (failure instanceof UsageException) {
             context.printError(String.valueOf(failure.getMessage()));
@@ -99,7 +96,7 @@ public final class ErrorReporter {
         details.retryAfter()
                 .ifPresent(delay ->
                         context.printDiagnostic("Try again in " + HumanDuration.rough(delay.toMillis()) + "."));
-        ErrorHints.forReason(details.reason()).ifPresent(context::printDiagnostic);
+        hint(details.reason()).ifPresent(context::printDiagnostic);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             context.printDiagnostic("The node doesn't support this request: it is older than this coordctl, or not a"
                     + " Coordinator node.");
@@ -121,53 +118,6 @@ public final class ErrorReporter {
 
     private void printItem(String text) {
         context.printDiagnostic("  " + SanitizedText.of(text));
-    }
-
-    /** Hints on what to do about a rejected request, by its stable error reason. */
-    static final class ErrorHints {
-
-        private ErrorHints() {}
-
-        static Optional<String> forReason(String reason) {
-            return switch (reason) {
-                case "NO_PRIMARY" ->
-                    Optional.of("'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'"
-                            + " appoints one.");
-                case "NO_SUCCESSOR", "UNFIT_TARGET" ->
-                    Optional.of(
-                            "'coordctl instances POOL' shows the state of each; 'coordctl uncordon' ends a cordon.");
-                case "POOL_QUIET" ->
-                    Optional.of("'coordctl pool POOL' shows how long this lasts. Only 'coordctl failover POOL"
-                            + " --unsafe-now' skips the wait.");
-                case "POOL_DELETED" -> Optional.of("'coordctl pool POOL' shows how long this lasts.");
-                case "NO_HANDOVER" ->
-                    Optional.of(
-                            "The instance is cordoned (see 'coordctl uncordon'), was evicted, or reports that it must"
-                                    + " not be primary. Check with 'coordctl instances POOL'.");
-                case "INCARNATION_REQUIRED" ->
-                    Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict'"
-                            + " removes it.");
-                case "WRONG_INCARNATION" ->
-                    Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation.");
-                case "WRONG_EPOCH" ->
-                    Optional.of("The primary has changed since this command began, or there is none. 'coordctl history"
-                            + " POOL' shows why.");
-                case "UNKNOWN_POOL" -> Optional.of("'coordctl pools' lists the pools.");
-                case "UNKNOWN_INSTANCE" -> Optional.of("'coordctl instances POOL' lists the instances.");
-                case "CHANGE_UNDER_WAY", "QUORUM_AT_RISK", "NOT_NOW" ->
-                    Optional.of("'coordctl cluster status' shows the state of each node.");
-                case "UNKNOWN_NODE" -> Optional.of("'coordctl status' lists the nodes.");
-                case "NO_CREDENTIAL" ->
-                    Optional.of(
-                            "Authenticate with --token-file FILE, COORDCTL_TOKEN_FILE or token-file in a profile, or"
-                                    + " with --cert and --key.");
-                case "BAD_CREDENTIAL", "CREDENTIAL_EXPIRED" ->
-                    Optional.of("Create another token with 'coordctl token', and add its hash to the nodes' access file"
-                            + " (api.access).");
-                case "NOT_PERMITTED" -> Optional.of("The nodes' access file (api.access) defines the permissions.");
-                default -> Optional.empty();
-            };
-        }
     }
 
     /** Formatter for violated rules: turns the field names and milliseconds of the API into options and durations. */
@@ -201,5 +151,44 @@ public final class ErrorReporter {
         private static String option(String name) {
             return "--" + name.replace('_', '-');
         }
+    }
+
+    /** What to do about a rejected request, by its stable error reason. */
+    private static Optional<String> hint(String reason) {
+        return switch (reason) {
+            case "NO_PRIMARY" ->
+                Optional.of("'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'"
+                        + " appoints one.");
+            case "NO_SUCCESSOR", "UNFIT_TARGET" ->
+                Optional.of("'coordctl instances POOL' shows the state of each; 'coordctl uncordon' ends a cordon.");
+            case "POOL_QUIET" ->
+                Optional.of("'coordctl pool POOL' shows how long this lasts. Only 'coordctl failover POOL"
+                        + " --unsafe-now' skips the wait.");
+            case "POOL_DELETED" -> Optional.of("'coordctl pool POOL' shows how long this lasts.");
+            case "NO_HANDOVER" ->
+                Optional.of("The instance is cordoned (see 'coordctl uncordon'), was evicted, or reports that it must"
+                        + " not be primary. Check with 'coordctl instances POOL'.");
+            case "INCARNATION_REQUIRED" ->
+                Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict'"
+                        + " removes it.");
+            case "WRONG_INCARNATION" ->
+                Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation.");
+            case "WRONG_EPOCH" ->
+                Optional.of("The primary has changed since this command began, or there is none. 'coordctl history"
+                        + " POOL' shows why.");
+            case "UNKNOWN_POOL" -> Optional.of("'coordctl pools' lists the pools.");
+            case "UNKNOWN_INSTANCE" -> Optional.of("'coordctl instances POOL' lists the instances.");
+            case "CHANGE_UNDER_WAY", "QUORUM_AT_RISK", "NOT_NOW" ->
+                Optional.of("'coordctl cluster status' shows the state of each node.");
+            case "UNKNOWN_NODE" -> Optional.of("'coordctl status' lists the nodes.");
+            case "NO_CREDENTIAL" ->
+                Optional.of("Authenticate with --token-file FILE, COORDCTL_TOKEN_FILE or token-file in a profile, or"
+                        + " with --cert and --key.");
+            case "BAD_CREDENTIAL", "CREDENTIAL_EXPIRED" ->
+                Optional.of("Create another token with 'coordctl token', and add its hash to the nodes' access file"
+                        + " (api.access).");
+            case "NOT_PERMITTED" -> Optional.of("The nodes' access file (api.access) defines the permissions.");
+            default -> Optional.empty();
+        };
     }
 }

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.command;
 
 import dev.coordinator.cli.text.SpellingSuggestion;
-import dev.coordinator.cli.text.TextFileReader;
+import dev.coordinator.client.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +28,9 @@ record Profile(Map<String, OptionValue> optionValues) {
     private static final List<String> KEYS = List.of(ENDPOINTS, CA, CERT, KEY, TOKEN_FILE, TIMEOUT, OUTPUT);
 
     static final Profile EMPTY = new Profile(Map.of());
+
+    /** Replacement for bytes that are invalid in the file's encoding. */
+    private static final char UNREADABLE = '\uFFFD';
 
     /**
      * Value as the user wrote it, and where it was set.
@@ -63,11 +66,11 @@ record Profile(Map<String, OptionValue> optionValues) {
         int number = 0;
         for (String line : lines(path)) {
             number++;
-            String text = TextFileReader.trimmed(line);
+            String text = trimmed(line);
             if (text.isEmpty() || text.startsWith("#")) {
                 continue;
             }
-            if (TextFileReader.isUnreadable(text)) {
+            if (isUnreadable(text)) {
                 throw new UsageException(path + ":" + number + ": the file is not in UTF-8. Save it as UTF-8.");
             }
             if (text.startsWith("[") && text.endsWith("]")) {
@@ -84,14 +87,14 @@ record Profile(Map<String, OptionValue> optionValues) {
         if (equals < 0) {
             throw new UsageException(source + ": expected 'key = value' or '[profile]'.");
         }
-        String key = TextFileReader.trimmed(text.substring(0, equals));
+        String key = trimmed(text.substring(0, equals));
         if (!KEYS.contains(key)) {
             throw new UsageException(source + ": unknown key '" + key + "'"
                     + SpellingSuggestion.of(key, KEYS)
                             .map(near -> "; did you mean '" + near + "'?")
                             .orElse("; valid keys: " + String.join(", ", KEYS) + "."));
         }
-        OptionValue optionValue = new OptionValue(TextFileReader.unquoted(text.substring(equals + 1)), source);
+        OptionValue optionValue = new OptionValue(unquoted(text.substring(equals + 1)), source);
         if (profile.put(key, optionValue) != null) {
             throw new UsageException(source + ": '" + key + "' is set twice.");
         }
@@ -99,9 +102,45 @@ record Profile(Map<String, OptionValue> optionValues) {
 
     private static List<String> lines(Path path) {
         try {
-            return TextFileReader.read(path).lines().toList();
+            return TextFiles.read(path).lines().toList();
         } catch (IOException e) {
             throw new UsageException(e.getMessage() + ".");
         }
+    }
+
+    /** Whether a decoded text contains bytes that were invalid in its encoding. */
+    private static boolean isUnreadable(String text) {
+        return text.indexOf(UNREADABLE) >= 0;
+    }
+
+    /** A value without surrounding spaces and quotes, as in shells and YAML. */
+    static String unquoted(String value) {
+        String bare = trimmed(value);
+        int last = bare.length() - 1;
+        boolean isQuoted = last > 0 && bare.charAt(0) == bare.charAt(last) && "\"'".indexOf(bare.charAt(0)) >= 0;
+        return isQuoted ? bare.substring(1, last) : bare;
+    }
+
+    /**
+     * Without leading and trailing spaces, including non-breaking and zero-width ones that text copied from a web page
+     * contains.
+     */
+    private static String trimmed(String text) {
+        int from = 0;
+        int to = text.length();
+        while (from < to && isSpace(text.charAt(from))) {
+            from++;
+        }
+        while (from < to && isSpace(text.charAt(to - 1))) {
+            to--;
+        }
+        return text.substring(from, to);
+    }
+
+    private static boolean isSpace(char character) {
+        return Character.isWhitespace(character)
+                || Character.isSpaceChar(character)
+                || character == '\u200B'
+                || character == '\uFEFF';
     }
 }

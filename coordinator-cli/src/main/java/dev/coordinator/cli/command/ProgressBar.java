@@ -40,7 +40,6 @@ public final class ProgressBar {
         return "[" + "=".repeat(full) + " ".repeat(width - full) + "] " + text;
     }
 
-    /** Clears the line. */
     public void clear() {
         if (!context.json()) {
             context.screen().columns().ifPresent(columns -> context.redrawLine(""));

@@ -3,7 +3,6 @@ package dev.coordinator.cli.command;
 import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.Profile.OptionValue;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.TextFileReader;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
@@ -239,7 +238,7 @@ final class ResolvedOptions {
      * every program that reads such files removes them.
      */
     private Optional<OptionValue> variable(String name) {
-        return option(name, TextFileReader.unquoted(environment.getOrDefault(name, "")));
+        return option(name, Profile.unquoted(environment.getOrDefault(name, "")));
     }
 
     private static <T> T parsed(OptionValue optionValue, Function<String, T> parser) {
@@ -250,7 +249,6 @@ final class ResolvedOptions {
         }
     }
 
-    /** Output formats. */
     enum OutputFormat {
         TABLE,
         WIDE,

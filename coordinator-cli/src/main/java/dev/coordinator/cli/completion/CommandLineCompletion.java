@@ -13,7 +13,11 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Completion of an unfinished command line: parses its words, and lists candidates for the last one. */
+/**
+ * Completion of an unfinished command line: parses its words, and lists candidates for the last one.
+ *
+ * <p>Picocli's own scripts can't ask the cluster for names, and don't support fish.
+ */
 final class CommandLineCompletion {
 
     private static final int MAX_ABOUT = 60;

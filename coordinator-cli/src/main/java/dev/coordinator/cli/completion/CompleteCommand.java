@@ -1,5 +1,6 @@
 package dev.coordinator.cli.completion;
 
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.completion.CommandLineCompletion.NameSource;
@@ -14,7 +15,6 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -29,32 +29,30 @@ import picocli.CommandLine.Parameters;
         name = "complete",
         hidden = true,
         description = "List the completions of an unfinished command line; for shells.")
-public final class CompleteCommand implements Callable<Integer> {
+public final class CompleteCommand extends CliCommand {
 
     private static final Duration PATIENCE = Duration.ofMillis(500);
     private static final int MAX_NAMES = 200;
 
-    private final CommandContext commandContext;
     private final Supplier<CommandLine> root;
 
     @Parameters(paramLabel = "WORD", arity = "0..*", description = "The words after coordctl, following '--'.")
     private List<String> words = List.of();
 
     /** @param root the command line with all commands */
-    public CompleteCommand(CommandContext commandContext, Supplier<CommandLine> root) {
-        this.commandContext = commandContext;
+    public CompleteCommand(Supplier<CommandLine> root) {
         this.root = root;
     }
 
     @Override
     public Integer call() {
         CommandLineCompletion completion = new CommandLineCompletion(root.get(), words);
-        CommandContext meant = commandContext.withConnectionOptions(completion::value);
-        completion.candidates(new ClusterNames(meant)).forEach(candidate -> commandContext.print(candidate.line()));
+        CommandContext meant = context.withConnectionOptions(completion::value);
+        completion.candidates(new ClusterNames(meant)).forEach(candidate -> context.print(candidate.line()));
         return ExitStatus.OK.code();
     }
 
-    private record ClusterNames(CommandContext commandContext) implements NameSource {
+    private record ClusterNames(CommandContext context) implements NameSource {
 
         @Override
         public List<String> pools(String prefix) {
@@ -89,7 +87,7 @@ public final class CompleteCommand implements Callable<Integer> {
         }
 
         private List<String> queryNames(Function<ClusterClient, List<String>> question) {
-            try (ClusterClient cluster = commandContext.clusterClient(commandContext.endpoints(), PATIENCE)) {
+            try (ClusterClient cluster = context.clusterClient(context.endpoints(), PATIENCE)) {
                 return question.apply(cluster);
             } catch (ClusterUnavailableException | StatusRuntimeException unavailable) {
                 return List.of();

@@ -1,13 +1,12 @@
 package dev.coordinator.cli.completion;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -24,16 +23,10 @@ import picocli.CommandLine.Parameters;
             "  source <(coordctl completion zsh)                (in ~/.zshrc, after compinit)",
             "  coordctl completion fish > ~/.config/fish/completions/coordctl.fish",
         })
-public final class CompletionCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class CompletionCommand extends CliCommand {
 
     @Parameters(paramLabel = "SHELL", description = "The shell: ${COMPLETION-CANDIDATES}.")
     private Shell shell = Shell.bash;
-
-    public CompletionCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

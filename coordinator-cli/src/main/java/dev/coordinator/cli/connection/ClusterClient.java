@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -158,12 +160,6 @@ public final class ClusterClient implements AutoCloseable {
         return connectionTo(endpoint).openStream(method, request, timeout.dividedBy(endpoints.size()));
     }
 
-    /** Consumer of the messages of one stream, in order. */
-    @FunctionalInterface
-    public interface StreamConsumer<A> {
-        void accept(A message);
-    }
-
     /**
      * Reads a stream to its end, from the first endpoint that sends all of it. There is no deadline while messages
      * arrive.
@@ -172,14 +168,14 @@ public final class ClusterClient implements AutoCloseable {
      * @throws StatusRuntimeException when the cluster rejects the request
      * @throws ClusterUnavailableException when no endpoint sends all of it
      */
-    public <Q, A> void readStream(MethodDescriptor<Q, A> method, Q request, Supplier<StreamConsumer<A>> begin) {
+    public <Q, A> void readStream(MethodDescriptor<Q, A> method, Q request, Supplier<Consumer<A>> begin) {
         tryEach(endpointsByLastResponse(), RequestKind.READ, (endpoint, unused) -> {
-            StreamConsumer<A> consumer = begin.get();
+            Consumer<A> consumer = begin.get();
             try {
-                openStream(endpoint, method, request).forEachRemaining(consumer::accept);
-                return new CallResult.Succeeded<>(endpoint);
+                openStream(endpoint, method, request).forEachRemaining(consumer);
+                return CallResult.succeeded(endpoint);
             } catch (StatusRuntimeException failure) {
-                return new CallResult.Failed<>(new FailedAttempt(endpoint, failure, true));
+                return CallResult.failed(new FailedAttempt(endpoint, failure, true));
             }
         });
     }
@@ -188,13 +184,9 @@ public final class ClusterClient implements AutoCloseable {
         return tryEach(endpoints, requestKind, (endpoint, share) -> callNode(endpoint, method, request, share));
     }
 
-    /** One attempt at one endpoint. */
-    private interface Attempt<A> {
-        CallResult<A> at(Endpoint endpoint, Duration timeout);
-    }
-
     /** Tries one endpoint after another, and all again while the cluster has no leader, until one succeeds. */
-    private <A> A tryEach(List<Endpoint> order, RequestKind requestKind, Attempt<A> attempt) {
+    private <A> A tryEach(
+            List<Endpoint> order, RequestKind requestKind, BiFunction<Endpoint, Duration, CallResult<A>> attempt) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         Map<Endpoint, FailedAttempt> attempts = new LinkedHashMap<>();
         Optional<FailedAttempt> unconfirmed = Optional.empty();
@@ -203,12 +195,12 @@ public final class ClusterClient implements AutoCloseable {
             for (Endpoint endpoint : order) {
                 boolean isFavoured = requestKind == RequestKind.REPEATABLE_CHANGE && untried == order.size();
                 long share = (endNanos - System.nanoTime()) / (isFavoured ? Math.min(2, untried) : untried);
-                CallResult<A> result = attempt.at(endpoint, Duration.ofNanos(Math.max(MIN_SHARE_NANOS, share)));
-                if (result instanceof CallResult.Succeeded<A> succeeded) {
+                CallResult<A> result = attempt.apply(endpoint, Duration.ofNanos(Math.max(MIN_SHARE_NANOS, share)));
+                if (result.response().isPresent()) {
                     lastResponder = Optional.of(endpoint);
-                    return succeeded.response();
+                    return result.response().get();
                 }
-                FailedAttempt failedAttempt = ((CallResult.Failed<A>) result).failedAttempt();
+                FailedAttempt failedAttempt = result.failure().orElseThrow();
                 if (!failedAttempt.isWorthAnotherNode()) {
                     throw failedAttempt.mayBeCausedByEarlierAttempt() && unconfirmed.isPresent()
                             ? new OutcomeUnknownException(unconfirmed.get(), true)
@@ -239,11 +231,16 @@ public final class ClusterClient implements AutoCloseable {
                         .filter(wanted -> !wanted.isZero())
                         .orElse(ROUND_INTERVAL))
                 .min(Duration::compareTo);
-        if (pause.isEmpty() || pause.get().toNanos() >= endNanos - System.nanoTime()) {
-            return false;
-        }
+        return pause.map(Duration::toNanos)
+                .filter(nanos -> nanos < endNanos - System.nanoTime())
+                .map(ClusterClient::sleep)
+                .orElse(false);
+    }
+
+    /** Pauses between two requests. Returns false if the thread was interrupted. */
+    public static boolean sleep(long nanos) {
         try {
-            TimeUnit.NANOSECONDS.sleep(pause.get().toNanos());
+            TimeUnit.NANOSECONDS.sleep(nanos);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -277,7 +274,7 @@ public final class ClusterClient implements AutoCloseable {
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
     private synchronized EventLoopGroup group() {
         if (group == null) {
-            group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-lines", true));
+            group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-network", true));
         }
         return group;
     }

@@ -25,7 +25,6 @@ import java.util.Optional;
 public record ErrorDetails(
         String reason, Map<String, String> metadata, List<Violation> violations, Optional<Duration> retryAfter) {
 
-    /** One violated rule. */
     public record Violation(String field, String rule) {}
 
     public ErrorDetails {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.connection;
 
+import com.google.common.base.Throwables;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.client.tls.TlsTrouble;
@@ -122,12 +123,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     }
 
     private boolean hasCause(Predicate<Throwable> matches) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (matches.test(cause)) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream().anyMatch(matches);
     }
 
     /** Explanations of socket errors: the operating system reports them, gRPC only passes them on as the cause. */

@@ -2,9 +2,8 @@ package dev.coordinator.cli.connection;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.client.Endpoint;
-import dev.coordinator.client.TcpChannels;
 import dev.coordinator.client.TcpEndpoint;
-import dev.coordinator.client.UnixEndpoint;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -12,7 +11,6 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -20,11 +18,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
@@ -35,15 +30,6 @@ import java.util.function.Supplier;
 
 /** Connection to one endpoint: a gRPC channel, and the results of its calls. Not thread-safe. */
 record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
-
-    /** Time without any data from the node until a keepalive probe is sent. Nodes permit one every 5 s. */
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
-
-    /**
-     * Time limit for the response to a probe. A frozen or disconnected node gives none: then its streams fail, and
-     * continue at another node.
-     */
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
@@ -59,15 +45,13 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
             Supplier<ChannelCredentials> credentials,
             Optional<ClientToken> token,
             EventLoopGroup group) {
-        return channelBuilder(endpoint, credentials)
-                .eventLoopGroup(group)
-                .directExecutor()
+        NettyChannelBuilder builder = GrpcChannels.builder(endpoint, credentials, token);
+        if (endpoint instanceof TcpEndpoint) {
+            builder.channelType(NioSocketChannel.class);
+        }
+        return builder.eventLoopGroup(group)
                 .offloadExecutor(NodeConnection::runOnNewThread)
-                .disableRetry()
-                .intercept(token.map(ClientToken::interceptor).stream().toList())
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-                .keepAliveTime(PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .build();
     }
 
@@ -76,19 +60,6 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
         Thread thread = new Thread(task, "coordctl-names");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    private static NettyChannelBuilder channelBuilder(Endpoint endpoint, Supplier<ChannelCredentials> credentials) {
-        if (endpoint instanceof TcpEndpoint port) {
-            return TcpChannels.to(port, credentials.get()).channelType(NioSocketChannel.class);
-        }
-        return NettyChannelBuilder.forAddress(
-                        UnixDomainSocketAddress.of(((UnixEndpoint) endpoint).path()),
-                        InsecureChannelCredentials.create())
-                .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-                // The library sets it, but Unix domain sockets do not support it.
-                .withOption(ChannelOption.SO_KEEPALIVE, null)
-                .overrideAuthority("localhost");
     }
 
     /** Sends a request. Reconnects at once, even right after a failed attempt: the caller wants a current result. */
@@ -108,7 +79,7 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
         /** Waits for the result, up to the time limit of the request. */
         CallResult<A> await() {
             try {
-                return new CallResult.Succeeded<>(response.get());
+                return CallResult.succeeded(response.get());
             } catch (ExecutionException e) {
                 return failed(
                         e.getCause() instanceof StatusRuntimeException answered
@@ -122,7 +93,7 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
         }
 
         private CallResult<A> failed(StatusRuntimeException failure) {
-            return new CallResult.Failed<>(new FailedAttempt(endpoint, failure, sentTracker.mayHaveBeenSent));
+            return CallResult.failed(new FailedAttempt(endpoint, failure, sentTracker.mayHaveBeenSent));
         }
     }
 

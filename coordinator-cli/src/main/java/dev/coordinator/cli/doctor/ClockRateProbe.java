@@ -15,7 +15,6 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -56,7 +55,7 @@ final class ClockRateProbe {
         Optional<TimedStatus> first = readTime().flatMap(warm -> readTime());
         Optional<TimedStatus> last = first;
         while (last.isPresent() && last.get().beforeNanos - endNanos < 0) {
-            if (!slept(Math.min(endNanos - System.nanoTime(), READ_INTERVAL.toNanos()))) {
+            if (!ClusterClient.sleep(Math.min(endNanos - System.nanoTime(), READ_INTERVAL.toNanos()))) {
                 return Optional.empty();
             }
             long before = last.get().beforeNanos;
@@ -75,10 +74,9 @@ final class ClockRateProbe {
                         .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
                         .build());
         CallResult<StatusResponse> told = ask(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        return moved instanceof CallResult.Succeeded<?>
-                        && told instanceof CallResult.Succeeded<StatusResponse> succeeded
-                ? Optional.of(new TimedStatus(succeeded.response(), before, System.nanoTime()))
-                : Optional.empty();
+        return moved.response()
+                .flatMap(applied -> told.response())
+                .map(status -> new TimedStatus(status, before, System.nanoTime()));
     }
 
     private <Q, A> CallResult<A> ask(MethodDescriptor<Q, A> method, Q request) {
@@ -96,16 +94,6 @@ final class ClockRateProbe {
                 Duration.ofMillis(end.status.getClusterTimeMs() - start.status.getClusterTimeMs()),
                 Duration.ofNanos(least),
                 Duration.ofNanos(end.afterNanos - start.beforeNanos)));
-    }
-
-    private static boolean slept(long nanos) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     /**

@@ -1,11 +1,10 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,14 +23,12 @@ import picocli.CommandLine.Option;
             "Exit status: 0 if there are no problems (warnings are allowed), 4 if no node responds or there is no"
                     + " quorum, 1 for any other problem.",
         })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends CliCommand {
 
     /** Maximum number of pools that are read; in a larger cluster the first by name. */
     public static final int MAX_POOLS = 10_000;
 
     private static final Duration MAX_OBSERVE = Duration.ofMinutes(5);
-
-    private final CommandContext context;
 
     @Option(
             names = "--observe",
@@ -39,10 +36,6 @@ public final class DoctorCommand implements Callable<Integer> {
             defaultValue = "2s",
             description = "How long to observe the cluster, at most 5m. Default: ${DEFAULT-VALUE}.")
     private Duration observe = Duration.ZERO;
-
-    public DoctorCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

@@ -136,7 +136,6 @@ public record DoctorReport(List<Entry> entries) {
         return screen.columns().orElse(Integer.MAX_VALUE);
     }
 
-    /** All findings as JSON. */
     public Struct json() {
         return new JsonObjectBuilder()
                 .with("problems", count(Severity.PROBLEM))

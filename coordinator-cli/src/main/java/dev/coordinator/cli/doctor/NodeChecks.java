@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks of the nodes' own status. */
+/** Checks that compare the status of several nodes, or at two times. No single node can report these findings. */
 final class NodeChecks {
 
     private static final String LOGS = "on its machine run: journalctl -u coordinator-server -n 100";
@@ -43,7 +43,7 @@ final class NodeChecks {
     private static Finding unreachable(NodeView node) {
         String what =
                 "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
-        return Finding.problem(name(node), what, remedy(node.error()));
+        return Finding.problem(node.name(), what, remedy(node.error()));
     }
 
     private static String remedy(String trouble) {
@@ -71,7 +71,7 @@ final class NodeChecks {
                 .filter(node -> data.earlier().stream()
                         .anyMatch(before -> before.nodeId().equals(node.nodeId())
                                 && before.status().isPresent()))
-                .map(node -> Finding.warning(name(node), "responded a moment before", LOGS));
+                .map(node -> Finding.warning(node.name(), "responded a moment before", LOGS));
         return Stream.concat(restarts, losses);
     }
 
@@ -125,7 +125,7 @@ final class NodeChecks {
     private static String quorumRemedy(InspectionData data) {
         String silent = data.later().stream()
                 .filter(node -> node.status().isEmpty())
-                .map(NodeChecks::name)
+                .map(NodeView::name)
                 .collect(Collectors.joining(", "));
         return silent.isEmpty()
                 ? "check that the nodes reach each other's raft addresses; on each run: journalctl -u"
@@ -281,9 +281,5 @@ final class NodeChecks {
 
     private static String rough(InspectionData data) {
         return HumanDuration.rough(data.elapsed().toMillis());
-    }
-
-    private static String name(NodeView node) {
-        return node.nodeId().isEmpty() ? node.apiAddress() : node.nodeId();
     }
 }

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.HumanDuration;
@@ -14,7 +14,6 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +34,7 @@ import picocli.CommandLine.Parameters;
             "Exit status with --exit-role: 0 primary, 10 standby, 11 draining, 12 unelectable,",
             "13 superseded.",
         })
-public final class CheckInCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class CheckInCommand extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool; created by its first check-in.")
     private String pool = "";
@@ -51,17 +48,13 @@ public final class CheckInCommand implements Callable<Integer> {
     @Option(names = "--exit-role", description = "Return the role as exit status.")
     private boolean exitRole;
 
-    public CheckInCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         CheckInRequest request =
                 report.request().setPool(pool).setInstanceId(instance).build();
         CheckInResponse response =
                 context.withCluster(cluster -> cluster.writeOnce(LeaseServiceGrpc.getCheckInMethod(), request));
-        context.printResult(response, CheckInDescription.of(response).lines(context.screen()));
+        context.printResult(response, describe(response).lines(context.screen()));
         return (exitRole ? status(response.getRole()) : ExitStatus.OK).code();
     }
 
@@ -76,61 +69,55 @@ public final class CheckInCommand implements Callable<Integer> {
         };
     }
 
-    /** Description of the response to a check-in. */
-    static final class CheckInDescription {
-
-        private CheckInDescription() {}
-
-        static KeyValueList of(CheckInResponse response) {
-            KeyValueList list = new KeyValueList().add("Role", role(response), InstanceTable.style(response.getRole()));
-            if (response.getEpoch() != 0) {
-                list.add("Epoch", Long.toString(response.getEpoch())).add("Lease valid", lease(response));
-            }
-            if (response.getDirective() == Directive.DIRECTIVE_STEP_DOWN) {
-                list.add("Action", stepDown(response), Style.WARNING);
-            }
-            if (response.getNonce() != 0) {
-                list.add(
-                        "Action",
-                        "check in again with --nonce " + Long.toUnsignedString(response.getNonce()),
-                        Style.WARNING);
-            }
-            list.add("Primary", response.hasPrimary() ? primary(response.getPrimary()) : "none")
-                    .add("Next in line", String.join(", ", response.getNextInLineList()))
-                    .add("Paused", response.getPaused() ? "yes, by an operator" : "", Style.WARNING);
-            if (response.hasSupersededBy()) {
-                list.add("Superseded by", successor(response), Style.BAD);
-            }
-            return list.add("Next check-in", "in " + HumanDuration.rough(response.getNextCheckInMs()));
+    private static KeyValueList describe(CheckInResponse response) {
+        KeyValueList list = new KeyValueList().add("Role", role(response), InstanceTable.style(response.getRole()));
+        if (response.getEpoch() != 0) {
+            list.add("Epoch", Long.toString(response.getEpoch())).add("Lease valid", lease(response));
         }
-
-        private static String role(CheckInResponse response) {
-            String reason = Words.fromEnum(response.getReason());
-            return Words.fromEnum(response.getRole()) + (reason.isEmpty() ? "" : " (" + reason + ")");
+        if (response.getDirective() == Directive.DIRECTIVE_STEP_DOWN) {
+            list.add("Action", stepDown(response), Style.WARNING);
         }
-
-        private static String lease(CheckInResponse response) {
-            return response.getLeaseValidMs() == 0
-                    ? "expired"
-                    : HumanDuration.rough(response.getLeaseValidMs()) + ", from the start of this command";
+        if (response.getNonce() != 0) {
+            list.add(
+                    "Action",
+                    "check in again with --nonce " + Long.toUnsignedString(response.getNonce()),
+                    Style.WARNING);
         }
-
-        private static String stepDown(CheckInResponse response) {
-            return "stop within " + HumanDuration.rough(response.getStepDownWithinMs())
-                    + ", then check in with --holding-epoch 0";
+        list.add("Primary", response.hasPrimary() ? primary(response.getPrimary()) : "none")
+                .add("Next in line", String.join(", ", response.getNextInLineList()))
+                .add("Paused", response.getPaused() ? "yes, by an operator" : "", Style.WARNING);
+        if (response.hasSupersededBy()) {
+            list.add("Superseded by", successor(response), Style.BAD);
         }
+        return list.add("Next check-in", "in " + HumanDuration.rough(response.getNextCheckInMs()));
+    }
 
-        private static String primary(Primary primary) {
-            return primary.getInstanceId() + ", epoch " + primary.getEpoch()
-                    + (primary.getAddress().isEmpty() ? "" : ", " + primary.getAddress());
-        }
+    private static String role(CheckInResponse response) {
+        String reason = Words.fromEnum(response.getReason());
+        return Words.fromEnum(response.getRole()) + (reason.isEmpty() ? "" : " (" + reason + ")");
+    }
 
-        private static String successor(CheckInResponse response) {
-            String address = response.getSupersededBy().getAddress();
-            return "incarnation "
-                    + Long.toUnsignedString(response.getSupersededBy().getIncarnation())
-                    + (address.isEmpty() ? "" : ", " + address);
-        }
+    private static String lease(CheckInResponse response) {
+        return response.getLeaseValidMs() == 0
+                ? "expired"
+                : HumanDuration.rough(response.getLeaseValidMs()) + ", from the start of this command";
+    }
+
+    private static String stepDown(CheckInResponse response) {
+        return "stop within " + HumanDuration.rough(response.getStepDownWithinMs())
+                + ", then check in with --holding-epoch 0";
+    }
+
+    private static String primary(Primary primary) {
+        return primary.getInstanceId() + ", epoch " + primary.getEpoch()
+                + (primary.getAddress().isEmpty() ? "" : ", " + primary.getAddress());
+    }
+
+    private static String successor(CheckInResponse response) {
+        String address = response.getSupersededBy().getAddress();
+        return "incarnation "
+                + Long.toUnsignedString(response.getSupersededBy().getIncarnation())
+                + (address.isEmpty() ? "" : ", " + address);
     }
 
     /**

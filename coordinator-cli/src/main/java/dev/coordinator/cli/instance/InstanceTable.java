@@ -98,7 +98,6 @@ public final class InstanceTable {
         return unsigned == 0 ? "" : Long.toUnsignedString(unsigned);
     }
 
-    /** The style in which a role is displayed. */
     static Style style(Role role) {
         return switch (role) {
             case ROLE_PRIMARY -> Style.GOOD;

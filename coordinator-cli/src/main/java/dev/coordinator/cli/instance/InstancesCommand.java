@@ -1,19 +1,16 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ListOptions;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Dispute;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.ListInstancesResponse;
-import dev.coordinator.v1.PoolServiceGrpc;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -26,9 +23,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl instances orders",
             "  coordctl instances orders -o wide",
         })
-public final class InstancesCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class InstancesCommand extends CliCommand {
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -39,18 +34,13 @@ public final class InstancesCommand implements Callable<Integer> {
     @Mixin
     private final ListOptions list = new ListOptions();
 
-    public InstancesCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
-        ListInstancesResponse instances = context.withCluster(cluster -> allPages(cluster));
-        if (context.json()) {
-            context.printJson(instances);
-        } else {
-            show(instances);
-        }
+        ListInstancesResponse instances = context.withCluster(cluster -> PoolQueries.listInstances(
+                cluster,
+                ListInstancesRequest.newBuilder().setPool(pool).setConsistency(read.consistency()),
+                list.limit()));
+        context.printResult(instances, () -> show(instances));
         return 0;
     }
 
@@ -74,29 +64,7 @@ public final class InstancesCommand implements Callable<Integer> {
                 + ": "
                 + PoolText.incarnation(dispute.getOwnerIncarnation(), dispute.getOwnerAddress()) + " is current, "
                 + PoolText.incarnation(dispute.getOtherIncarnation(), dispute.getOtherAddress()) + " last tried at "
-                + TimestampText.of(dispute.getTime(), context.zone()) + "."));
+                + Words.timestamp(dispute.getTime(), context.zone()) + "."));
         context.printNotice("Stop one of them, or give it another instance id.");
-    }
-
-    /**
-     * All pages as one response. It has a page token only if the limit was reached; its log index is that of the last
-     * page.
-     */
-    private ListInstancesResponse allPages(ClusterClient cluster) {
-        ListInstancesResponse.Builder all = ListInstancesResponse.newBuilder();
-        int pageSize = list.pageSize(0);
-        do {
-            ListInstancesResponse page = cluster.read(
-                    PoolServiceGrpc.getListInstancesMethod(),
-                    ListInstancesRequest.newBuilder()
-                            .setPool(pool)
-                            .setPageSize(pageSize)
-                            .setPageToken(all.getNextPageToken())
-                            .setConsistency(read.consistency())
-                            .build());
-            all.clearNextPageToken().mergeFrom(page);
-            pageSize = list.pageSize(all.getInstancesCount());
-        } while (pageSize > 0 && !all.getNextPageToken().isEmpty());
-        return all.build();
     }
 }

@@ -1,11 +1,10 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.LeaveResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,9 +16,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  coordctl leave orders app-1",
         })
-public final class LeaveCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class LeaveCommand extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -40,10 +37,6 @@ public final class LeaveCommand implements Callable<Integer> {
             converter = UnsignedLongConverter.class,
             description = "Sequence number; must be higher than in every earlier request of this incarnation.")
     private long seq;
-
-    public LeaveCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {

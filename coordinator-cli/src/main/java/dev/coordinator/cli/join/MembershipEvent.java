@@ -1,10 +1,11 @@
 package dev.coordinator.cli.join;
 
+import com.google.protobuf.Struct;
 import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
@@ -14,8 +15,7 @@ import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -31,6 +31,8 @@ import java.util.stream.Collectors;
  * @param details details by name, in the order of the output
  */
 record MembershipEvent(String name, Map<String, String> details, Style style) {
+
+    private static final int NAME_WIDTH = "SUPERSEDED".length();
 
     MembershipEvent {
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
@@ -89,79 +91,34 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
         return new MembershipEvent(name, more, style);
     }
 
-    /**
-     * JSON format of events, one line each: time in UTC, pool, instance and event, then the details. All values are
-     * strings.
-     */
-    static final class MembershipEventJson {
-
-        private final Member member;
-
-        MembershipEventJson(Member member) {
-            this.member = member;
-        }
-
-        String of(Instant when, MembershipEvent membershipEvent) {
-            JsonObjectBuilder object = new JsonObjectBuilder()
-                    .with("time", when.truncatedTo(ChronoUnit.MILLIS).toString())
-                    .with("pool", member.pool())
-                    .with("instance", member.instanceId())
-                    .with("event", membershipEvent.name());
-            membershipEvent.details().forEach(object::with);
-            return MessageJson.line(object.build());
-        }
+    /** All values are strings; the time is in UTC. */
+    Struct json(Member member, Instant when) {
+        JsonObjectBuilder object = new JsonObjectBuilder()
+                .with("time", when.truncatedTo(ChronoUnit.MILLIS).toString())
+                .with("pool", member.pool())
+                .with("instance", member.instanceId())
+                .with("event", name);
+        details.forEach(object::with);
+        return object.build();
     }
 
-    /**
-     * Text format of events, one line each: local time with milliseconds, the event, and its details as {@code
-     * name=value}.
-     *
-     * <p>On a terminal the date is omitted.
-     */
-    static final class MembershipEventLine {
-
-        private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
-        private static final DateTimeFormatter DATE_AND_TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS");
-        private static final int EVENT_WIDTH = "SUPERSEDED".length();
-
-        private final Screen screen;
-        private final ZoneId zone;
-
-        MembershipEventLine(Screen screen, ZoneId zone) {
-            this.screen = screen;
-            this.zone = zone;
+    /** Time, name, and details as {@code name=value}. One line; on a terminal as many as needed. */
+    List<String> lines(ZonedDateTime when, Screen screen) {
+        String time = screen.logTime(when) + "  ";
+        if (details.isEmpty()) {
+            return List.of(time + screen.style(style, name));
         }
+        String text = details.entrySet().stream().map(MembershipEvent::fact).collect(Collectors.joining(" "));
+        List<String> lines =
+                screen.hanging(time + TextWidth.pad(name, NAME_WIDTH) + "  ", time.length(), text, Style.PLAIN);
+        lines.set(0, time + screen.style(style, name) + lines.get(0).substring(time.length() + name.length()));
+        return lines;
+    }
 
-        /** One line; on a terminal as many as needed. */
-        List<String> of(Instant when, MembershipEvent membershipEvent) {
-            String time = (screen.columns().isPresent() ? TIME : DATE_AND_TIME).format(when.atZone(zone)) + "  ";
-            String event = membershipEvent.name();
-            String facts = facts(membershipEvent);
-            if (facts.isEmpty()) {
-                return List.of(time + screen.style(membershipEvent.style(), event));
-            }
-            String padding = " ".repeat(Math.max(0, EVENT_WIDTH - event.length()) + 2);
-            List<String> lines = screen.hanging(time + event + padding, time.length(), facts, Style.PLAIN);
-            String first = lines.get(0);
-            lines.set(
-                    0,
-                    time
-                            + screen.style(membershipEvent.style(), event)
-                            + first.substring(time.length() + event.length()));
-            return lines;
-        }
-
-        private static String facts(MembershipEvent membershipEvent) {
-            return membershipEvent.details().entrySet().stream()
-                    .map(MembershipEventLine::fact)
-                    .collect(Collectors.joining(" "));
-        }
-
-        private static String fact(Map.Entry<String, String> fact) {
-            String value = SanitizedText.of(fact.getValue());
-            boolean bare = value.chars().noneMatch(c -> c == ' ' || c == '"');
-            return fact.getKey() + "=" + (bare ? value : '"' + value.replace('"', '\'') + '"');
-        }
+    private static String fact(Map.Entry<String, String> fact) {
+        String value = SanitizedText.of(fact.getValue());
+        boolean bare = value.chars().noneMatch(c -> c == ' ' || c == '"');
+        return fact.getKey() + "=" + (bare ? value : '"' + value.replace('"', '\'') + '"');
     }
 
     /**
@@ -222,7 +179,6 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
             return superseded;
         }
 
-        /** Whether any node has responded yet. */
         synchronized boolean hasEverResponded() {
             return everResponded;
         }

@@ -1,10 +1,9 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.EvictRequest;
 import dev.coordinator.v1.EvictResponse;
@@ -51,19 +50,15 @@ public final class EvictCommand extends PoolOperation {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
-    public EvictCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         EvictResponse response;
         Pool before;
         try (ClusterClient cluster = context.clusterClient()) {
-            before = PoolLookup.fetch(cluster, pool);
+            before = PoolQueries.fetch(cluster, pool);
             long run = incarnation != 0
                     ? incarnation
-                    : PoolLookup.findInstance(cluster, pool, instance)
+                    : PoolQueries.findInstance(cluster, pool, instance)
                             .map(Instance::getIncarnation)
                             .orElse(0L);
             boolean isPrimary = before.getPrimary().getInstanceId().equals(instance);

@@ -1,11 +1,9 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.v1.FailOverRequest;
 import dev.coordinator.v1.FailOverResponse;
 import dev.coordinator.v1.Outlook;
@@ -48,10 +46,6 @@ public final class FailoverCommand extends PoolOperation {
     @Option(names = "--yes", description = "Do not ask for confirmation of --unsafe-now.")
     private boolean yes;
 
-    public FailoverCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         try (ClusterClient cluster = context.clusterClient()) {
@@ -93,15 +87,13 @@ public final class FailoverCommand extends PoolOperation {
                         .setComment(author.comment())
                         .build());
         Outlook outlook = response.getOutlook();
-        if (context.json()) {
-            context.print(MessageJson.line(response));
-        } else {
+        context.printEvent(response, () -> {
             context.printWrapped(PrimaryMove.text(outlook));
             if (!outlook.getPrimary().isEmpty()) {
                 context.printWrapped("Its lease is no longer renewed, and ends in "
                         + HumanDuration.roughAtMost(outlook.getWithinMs()) + " at the latest.");
             }
-        }
+        });
         return outlook;
     }
 }

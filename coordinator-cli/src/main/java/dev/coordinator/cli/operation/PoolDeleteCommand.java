@@ -1,9 +1,8 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.DeletePoolRequest;
@@ -32,15 +31,11 @@ public final class PoolDeleteCommand extends PoolOperation {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
-    public PoolDeleteCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         DeletePoolResponse response;
         try (ClusterClient cluster = context.clusterClient()) {
-            if (!yes && !context.confirm(warning(PoolLookup.fetch(cluster, pool)), pool)) {
+            if (!yes && !context.confirm(warning(PoolQueries.fetch(cluster, pool)), pool)) {
                 return ExitStatus.FAILED.code();
             }
             response = cluster.writeOnce(

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.operation;
 
 import com.google.protobuf.MessageOrBuilder;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CordonRequest;
@@ -16,7 +16,6 @@ import dev.coordinator.v1.ResumeRequest;
 import dev.coordinator.v1.UncordonRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,19 +24,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command that changes one pool on behalf of an operator. Those that are a single request are in this file. */
-public abstract class PoolOperation implements Callable<Integer> {
-
-    final CommandContext context;
+public abstract class PoolOperation extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
     String pool = "";
 
     @Mixin
     final RequesterOptions author = new RequesterOptions();
-
-    PoolOperation(CommandContext context) {
-        this.context = context;
-    }
 
     /** Sends a request that is safe to repeat, prints the response as text or JSON, and returns the exit status. */
     final <Q, A extends MessageOrBuilder> int run(MethodDescriptor<Q, A> method, Q request, Function<A, String> text) {
@@ -47,7 +40,7 @@ public abstract class PoolOperation implements Callable<Integer> {
     }
 
     final Pool fetchPool() {
-        return context.withCluster(cluster -> PoolLookup.fetch(cluster, pool));
+        return context.withCluster(cluster -> PoolQueries.fetch(cluster, pool));
     }
 
     /** The instance that takes over from a primary that is asked to stop, as far as the pool's state before tells. */
@@ -89,10 +82,6 @@ public abstract class PoolOperation implements Callable<Integer> {
         @Nullable
         private Duration length;
 
-        public PauseCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             PauseRequest.Builder request = PauseRequest.newBuilder()
@@ -129,10 +118,6 @@ public abstract class PoolOperation implements Callable<Integer> {
             })
     public static final class ResumeCommand extends PoolOperation {
 
-        public ResumeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             return run(
@@ -154,10 +139,6 @@ public abstract class PoolOperation implements Callable<Integer> {
                 "  coordctl call-off orders --comment 'wrong pool'",
             })
     public static final class CallOffCommand extends PoolOperation {
-
-        public CallOffCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -203,10 +184,6 @@ public abstract class PoolOperation implements Callable<Integer> {
         @Nullable
         private Duration length;
 
-        public CordonCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             CordonRequest.Builder request = CordonRequest.newBuilder()
@@ -245,10 +222,6 @@ public abstract class PoolOperation implements Callable<Integer> {
 
         @Parameters(index = "1", paramLabel = "INSTANCE", description = "The instance.")
         private String instance = "";
-
-        public UncordonCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {

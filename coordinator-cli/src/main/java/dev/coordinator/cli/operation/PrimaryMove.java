@@ -5,13 +5,10 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.watch.ResumableWatch;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -21,13 +18,10 @@ import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
-import io.grpc.Context;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
 /**
@@ -56,7 +50,7 @@ final class PrimaryMove {
         this.context = context;
         this.cluster = cluster;
         this.pool = pool;
-        this.before = PoolLookup.fetch(cluster, pool);
+        this.before = PoolQueries.fetch(cluster, pool);
     }
 
     /** The pool before the move. */
@@ -84,7 +78,7 @@ final class PrimaryMove {
         CancellationSignal cancellation = new CancellationSignal();
         try {
             ResumableWatch watch = pursuit(cancellation, "");
-            follow(watch, cancellation, message -> !message.hasSynced());
+            watch.run(message -> !message.hasSynced());
             return watch.cursor();
         } finally {
             cancellation.finish();
@@ -108,7 +102,7 @@ final class PrimaryMove {
         long endNanos = System.nanoTime() + atMost.toNanos();
         schedule(atMost, cancellation::cancel);
         try {
-            follow(pursuit(cancellation, cursor).resumed(), cancellation, message -> {
+            pursuit(cancellation, cursor).resumed().run(message -> {
                 boolean isRead = !story.accept(message) || print(message);
                 return isRead && !story.isDone();
             });
@@ -116,9 +110,7 @@ final class PrimaryMove {
                 noteItContinues(story);
                 return System.nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
-            if (!context.json()) {
-                context.printWrapped(story.summary(pool));
-            }
+            context.printUnlessJson(story.summary(pool));
             return story.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
         } catch (ClusterUnavailableException silence) {
             noteItContinues(story);
@@ -156,28 +148,14 @@ final class PrimaryMove {
                 note -> context.printNotice("coordctl: " + SanitizedText.of(note)));
     }
 
-    private static void follow(
-            ResumableWatch watch, CancellationSignal cancellation, Predicate<WatchResponse> receiver) {
-        Context outer = cancellation.context().attach();
-        try {
-            watch.run(receiver);
-        } finally {
-            cancellation.context().detach(outer);
-        }
-    }
-
     private boolean print(WatchResponse message) {
-        if (context.json()) {
-            return context.print(MessageJson.line(message));
-        }
-        if (message.hasResync()) {
-            return context.printWrapped("Some changes were missed. The current state follows.");
-        }
-        Change change = message.getChange();
-        String when = TimestampText.of(change.getTime(), context.zone()) + "  ";
-        List<String> lines = context.screen()
-                .hanging(when, SanitizedText.of(PoolText.describe(change)), Style.of(change.getSeverity()));
-        return context.print(String.join("\n", lines));
+        return context.printEvent(message, () -> {
+            if (message.hasResync()) {
+                context.printWrapped("Some changes were missed. The current state follows.");
+            } else {
+                context.print(PoolText.changeLines(message.getChange(), context.screen(), context.zone()));
+            }
+        });
     }
 
     /** "app-1 is asked to stop; then app-2 takes over." */
@@ -279,7 +257,6 @@ final class PrimaryMove {
             };
         }
 
-        /** The result of the move. */
         String summary(String pool) {
             boolean isWithAnother = hasMoved() && !hasMovedToTarget();
             return (isWithAnother ? "Not " + target + " but " : "") + outcome(pool);

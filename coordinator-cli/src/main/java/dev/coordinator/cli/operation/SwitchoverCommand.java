@@ -2,18 +2,16 @@ package dev.coordinator.cli.operation;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.pool.ExplainCommand;
-import dev.coordinator.cli.pool.PoolLookup;
-import dev.coordinator.cli.pool.PoolText.ScheduledSwitchoverText;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.ParsedTime;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
@@ -72,10 +70,6 @@ public final class SwitchoverCommand extends PoolOperation {
     @Option(names = "--cancel", description = "Cancel the scheduled switchover.")
     private boolean cancel;
 
-    public SwitchoverCommand(CommandContext context) {
-        super(context);
-    }
-
     @Override
     public Integer call() {
         if (cancel && (dryRun || !at.isEmpty() || !move.to().isEmpty())) {
@@ -100,10 +94,11 @@ public final class SwitchoverCommand extends PoolOperation {
 
     private ExitStatus dryRun(ClusterClient cluster) {
         SwitchoverDryRun switchoverDryRun = SwitchoverDryRun.of(cluster, pool, move.to());
-        if (context.json()) {
-            context.printJson(json(switchoverDryRun));
-            return switchoverDryRun.exitStatus();
-        }
+        context.printResult(json(switchoverDryRun), () -> print(switchoverDryRun));
+        return switchoverDryRun.exitStatus();
+    }
+
+    private void print(SwitchoverDryRun switchoverDryRun) {
         switchoverDryRun.sentences().forEach(context::printWrapped);
         Pool now = switchoverDryRun.explanation().getPool();
         if (!now.getPaused()
@@ -118,7 +113,6 @@ public final class SwitchoverCommand extends PoolOperation {
             context.printNotice("This is the result if it ran now. The cluster decides again at the scheduled time.");
         }
         context.printNotice("Nothing was changed.");
-        return switchoverDryRun.exitStatus();
     }
 
     private static Struct json(SwitchoverDryRun switchoverDryRun) {
@@ -141,13 +135,11 @@ public final class SwitchoverCommand extends PoolOperation {
                         .setRequestedBy(author.requestedBy(context))
                         .setComment(author.comment())
                         .build());
-        if (context.json()) {
-            context.print(MessageJson.line(response));
-        } else {
+        context.printEvent(response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
             context.printWrapped("If " + response.getOutlook().getPrimary() + " doesn't stop within "
                     + HumanDuration.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");
-        }
+        });
         return response.getOutlook();
     }
 
@@ -167,33 +159,31 @@ public final class SwitchoverCommand extends PoolOperation {
     }
 
     private ExitStatus schedule(ClusterClient cluster, String to, Instant at) {
+        Timestamp time = Timestamp.newBuilder()
+                .setSeconds(at.getEpochSecond())
+                .setNanos(at.getNano())
+                .build();
         ScheduleSwitchOverResponse response = cluster.write(
                 PoolOperationsServiceGrpc.getScheduleSwitchOverMethod(),
                 ScheduleSwitchOverRequest.newBuilder()
                         .setPool(pool)
                         .setTo(to)
-                        .setAt(Timestamp.newBuilder()
-                                .setSeconds(at.getEpochSecond())
-                                .setNanos(at.getNano()))
+                        .setAt(time)
                         .setRequestedBy(author.requestedBy(context))
                         .setComment(author.comment())
                         .build());
-        if (context.json()) {
-            context.printJson(response);
-            return ExitStatus.OK;
-        }
-        ScheduledSwitchover scheduled = ScheduledSwitchover.newBuilder()
-                .setTo(to)
-                .setAt(Timestamp.newBuilder().setSeconds(at.getEpochSecond()))
-                .setRemainingMs(Duration.between(Instant.now(), at).toMillis())
-                .build();
-        context.printWrapped(ScheduledSwitchoverText.sentence(scheduled, context.zone()));
-        context.printNotice("To cancel it: coordctl switchover " + pool + " --cancel");
+        context.printResult(response, () -> {
+            long remainingMillis = Duration.between(Instant.now(), at).toMillis();
+            context.printWrapped(
+                    "A switchover" + targetText(to) + " is scheduled for " + Words.timestamp(time, context.zone())
+                            + ", in " + HumanDuration.roughAtMost(remainingMillis) + ".");
+            context.printNotice("To cancel it: coordctl switchover " + pool + " --cancel");
+        });
         return ExitStatus.OK;
     }
 
     private ExitStatus cancel(ClusterClient cluster) {
-        Pool before = PoolLookup.fetch(cluster, pool);
+        Pool before = PoolQueries.fetch(cluster, pool);
         var response = cluster.write(
                 PoolOperationsServiceGrpc.getCancelSwitchOverMethod(),
                 CancelSwitchOverRequest.newBuilder()
@@ -204,9 +194,18 @@ public final class SwitchoverCommand extends PoolOperation {
         context.printResult(
                 response,
                 before.hasScheduledSwitchover()
-                        ? ScheduledSwitchoverText.cancelled(before.getScheduledSwitchover(), context.zone())
+                        ? cancelledText(before.getScheduledSwitchover())
                         : "No switchover is scheduled in " + pool + ". To cancel a running one: coordctl call-off "
                                 + pool);
         return ExitStatus.OK;
+    }
+
+    private String cancelledText(ScheduledSwitchover scheduled) {
+        return "The switchover" + targetText(scheduled.getTo()) + " that " + scheduled.getActor()
+                + " had scheduled for " + Words.timestamp(scheduled.getAt(), context.zone()) + " is cancelled.";
+    }
+
+    private static String targetText(String instance) {
+        return instance.isEmpty() ? "" : " to " + instance;
     }
 }

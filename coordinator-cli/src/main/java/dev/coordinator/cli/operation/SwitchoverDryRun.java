@@ -2,7 +2,7 @@ package dev.coordinator.cli.operation;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
@@ -35,7 +35,7 @@ record SwitchoverDryRun(String rejectionReason, List<String> sentences, String s
                 ExplainRequest.newBuilder().setPool(pool).build());
         String successor = to.isEmpty() ? explanation.getHandoverTo() : to;
         Optional<Instance> instance =
-                successor.isEmpty() ? Optional.empty() : PoolLookup.findInstance(cluster, pool, successor);
+                successor.isEmpty() ? Optional.empty() : PoolQueries.findInstance(cluster, pool, successor);
         return evaluate(explanation, to, successor, instance);
     }
 

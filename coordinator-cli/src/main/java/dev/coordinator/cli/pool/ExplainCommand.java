@@ -1,6 +1,6 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
@@ -15,7 +15,6 @@ import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.ForetoldChange;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,9 +31,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  coordctl explain orders",
         })
-public final class ExplainCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class ExplainCommand extends CliCommand {
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -42,23 +39,15 @@ public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     private final ReadOptions read = new ReadOptions();
 
-    public ExplainCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
-        ExplainResponse response = context.withCluster(cluster -> cluster.read(
+        ExplainResponse response = context.read(
                 PoolServiceGrpc.getExplainMethod(),
                 ExplainRequest.newBuilder()
                         .setPool(pool)
                         .setConsistency(read.consistency())
-                        .build()));
-        if (context.json()) {
-            context.printJson(response);
-        } else {
-            show(response);
-        }
+                        .build());
+        context.printResult(response, () -> show(response));
         return 0;
     }
 

@@ -1,26 +1,20 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.ParsedTime;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TimestampText;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,13 +35,11 @@ import picocli.CommandLine.Parameters;
             "  coordctl history orders --since 14:30",
             "  coordctl history orders -n 5 -o json",
         })
-public final class HistoryCommand implements Callable<Integer> {
+public final class HistoryCommand extends CliCommand {
 
     private static final int MAX_CHANGES = 1000;
     private static final int MAX_GRANTS_KEPT = 64;
     private static final int MAX_CHANGES_KEPT = 128;
-
-    private final CommandContext context;
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -67,23 +59,19 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private final ReadOptions read = new ReadOptions();
 
-    public HistoryCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         if (latest != null) {
             CommonOptions.requireRange("-n", latest, 1, MAX_CHANGES);
         }
         Instant from = from();
-        GetHistoryResponse response = context.withCluster(cluster -> cluster.read(
+        GetHistoryResponse response = context.read(
                 PoolServiceGrpc.getGetHistoryMethod(),
                 GetHistoryRequest.newBuilder()
                         .setPool(pool)
                         .setLimit(latest == null ? 0 : latest)
                         .setConsistency(read.consistency())
-                        .build()));
+                        .build());
         List<Change> changes = response.getChangesList().stream()
                 .filter(change -> isYounger(change, from))
                 .toList();
@@ -91,20 +79,20 @@ public final class HistoryCommand implements Callable<Integer> {
             completeSince(response.getChangesList())
                     .filter(change -> isYounger(change, from))
                     .ifPresent(change -> context.printNotice("coordctl: The history before "
-                            + TimestampText.of(change.getTime(), context.zone())
+                            + Words.timestamp(change.getTime(), context.zone())
                             + " is incomplete, because old changes are deleted."));
         }
-        if (context.json()) {
-            context.printJson(response.toBuilder().clearChanges().addAllChanges(changes));
-        } else if (changes.isEmpty()) {
-            context.printNotice(
-                    response.getChangesCount() == 0
-                            ? "The pool '" + pool + "' has no history yet."
-                            : "The pool '" + pool + "' had no changes in that time.");
-        } else {
-            HistoryText text = new HistoryText(context.screen(), context.zone(), context.wide());
-            changes.forEach(change -> context.print(text.lines(change)));
-        }
+        context.printResult(response.toBuilder().clearChanges().addAllChanges(changes), () -> {
+            if (changes.isEmpty()) {
+                context.printNotice(
+                        response.getChangesCount() == 0
+                                ? "The pool '" + pool + "' has no history yet."
+                                : "The pool '" + pool + "' had no changes in that time.");
+            } else {
+                changes.forEach(change ->
+                        context.print(PoolText.historyLines(change, context.screen(), context.zone(), context.wide())));
+            }
+        });
         return 0;
     }
 
@@ -136,37 +124,6 @@ public final class HistoryCommand implements Callable<Integer> {
             return ParsedTime.past(since, Instant.now(), context.zone());
         } catch (IllegalArgumentException e) {
             throw new UsageException("--since: " + e.getMessage() + ".");
-        }
-    }
-
-    /** Text of a pool's history: time and change on one line, below it the ranking. */
-    public static final class HistoryText {
-
-        private static final String INDENT = " ".repeat("2026-03-01T12:00:00  ".length());
-
-        private final Screen screen;
-        private final ZoneId zone;
-        private final boolean everyRanking;
-
-        /** @param everyRanking whether to show the ranking of every change that has one, or only those of grants */
-        public HistoryText(Screen screen, ZoneId zone, boolean everyRanking) {
-            this.screen = screen;
-            this.zone = zone;
-            this.everyRanking = everyRanking;
-        }
-
-        /** The lines of one change: one or two, more if the terminal is narrow. */
-        public List<String> lines(Change change) {
-            List<String> lines = new ArrayList<>(screen.hanging(
-                    TimestampText.of(change.getTime(), zone) + "  ",
-                    SanitizedText.of(PoolText.describe(change)),
-                    Style.of(change.getSeverity())));
-            boolean ranked = everyRanking || change.getKind() == ChangeKind.CHANGE_KIND_GRANTED;
-            if (ranked && change.getCandidatesCount() > 0) {
-                lines.addAll(
-                        screen.hanging(INDENT, SanitizedText.of("ranking: " + PoolText.ranking(change)), Style.PLAIN));
-            }
-            return lines;
         }
     }
 }

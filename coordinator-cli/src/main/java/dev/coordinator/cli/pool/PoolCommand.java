@@ -1,11 +1,10 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Finding;
@@ -15,7 +14,6 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Primary;
 import java.time.ZoneId;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,9 +26,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl pool orders",
             "  coordctl pool set orders --lease-ttl 30s --dry-run",
         })
-public final class PoolCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class PoolCommand extends CliCommand {
 
     // Optional for picocli, which would otherwise require it before `set` too.
     @Parameters(
@@ -42,83 +38,71 @@ public final class PoolCommand implements Callable<Integer> {
     @Mixin
     private final ReadOptions read = new ReadOptions();
 
-    public PoolCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         if (pool.isEmpty()) {
             throw new UsageException(
                     "The pool is missing. Usage: coordctl pool POOL. To list the pools: coordctl pools");
         }
-        GetPoolResponse response = context.withCluster(cluster -> cluster.read(
+        GetPoolResponse response = context.read(
                 PoolServiceGrpc.getGetPoolMethod(),
                 GetPoolRequest.newBuilder()
                         .setPool(pool)
                         .setConsistency(read.consistency())
-                        .build()));
+                        .build());
         context.printResult(
-                response, PoolDescription.of(response.getPool(), context.zone()).lines(context.screen()));
+                response, describe(response.getPool(), context.zone()).lines(context.screen()));
         return 0;
     }
 
-    /** Description of one pool in detail. */
-    public static final class PoolDescription {
-
-        private PoolDescription() {}
-
-        static KeyValueList of(Pool pool, ZoneId zone) {
-            KeyValueList list = currentState(new KeyValueList().add("Pool", pool.getName()), pool, zone);
-            if (pool.hasLastChange()) {
-                Change change = pool.getLastChange();
-                list.add("Last change", PoolText.describe(change))
-                        .add("", TimestampText.of(change.getTime(), zone))
-                        .add("Ranking", PoolText.ranking(change));
-            }
-            SettingsDescription.add(list, pool.getSettings());
-            return list;
+    private static KeyValueList describe(Pool pool, ZoneId zone) {
+        KeyValueList list = currentState(new KeyValueList().add("Pool", pool.getName()), pool, zone);
+        if (pool.hasLastChange()) {
+            Change change = pool.getLastChange();
+            list.add("Last change", PoolText.describe(change))
+                    .add("", Words.timestamp(change.getTime(), zone))
+                    .add("Ranking", PoolText.ranking(change));
         }
+        PoolText.addSettings(list, pool.getSettings());
+        return list;
+    }
 
-        /** The current state, without the last change and the settings. */
-        public static KeyValueList currentState(KeyValueList list, Pool pool, ZoneId zone) {
-            list.add(
-                    "State",
-                    Words.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : ""),
-                    PoolText.style(pool));
-            for (Finding finding : pool.getFindingsList()) {
-                list.add("", finding.getText(), Style.of(finding.getSeverity()))
-                        .add("", finding.getRemedy().isEmpty() ? "" : "fix: " + finding.getRemedy());
-            }
-            pool.getAlarmsList().forEach(alarm -> list.add("Dual claim", PoolText.dualClaim(alarm, zone), Style.BAD));
-            if (pool.hasPrimary()) {
-                add(list, pool.getPrimary(), zone);
-            }
-            list.add("Lease left", PoolText.leaseLeft(pool))
-                    .add("Waiting for", pool.getDesignated())
-                    .add("Next in line", nextInLine(pool), pool.getNextInLineCount() == 0 ? Style.WARNING : Style.PLAIN)
-                    .add("Instances", instances(pool));
-            return list;
+    /** The current state, without the last change and the settings. */
+    public static KeyValueList currentState(KeyValueList list, Pool pool, ZoneId zone) {
+        list.add(
+                "State", Words.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : ""), PoolText.style(pool));
+        for (Finding finding : pool.getFindingsList()) {
+            list.add("", finding.getText(), Style.of(finding.getSeverity()))
+                    .add("", finding.getRemedy().isEmpty() ? "" : "fix: " + finding.getRemedy());
         }
+        pool.getAlarmsList().forEach(alarm -> list.add("Dual claim", PoolText.dualClaim(alarm, zone), Style.BAD));
+        if (pool.hasPrimary()) {
+            addPrimary(list, pool.getPrimary(), zone);
+        }
+        list.add("Lease left", PoolText.leaseLeft(pool))
+                .add("Waiting for", pool.getDesignated())
+                .add("Next in line", nextInLine(pool), pool.getNextInLineCount() == 0 ? Style.WARNING : Style.PLAIN)
+                .add("Instances", instances(pool));
+        return list;
+    }
 
-        private static void add(KeyValueList list, Primary primary, ZoneId zone) {
-            list.add("Primary", primary.getInstanceId() + (primary.getConfirmed() ? "" : " (has not confirmed yet)"))
-                    .add("Address", primary.getAddress())
-                    .add("Labels", PoolText.labels(primary.getLabelsMap()))
-                    .add("Epoch", Long.toString(primary.getEpoch()))
-                    .add("Since", TimestampText.of(primary.getSince(), zone));
-        }
+    private static void addPrimary(KeyValueList list, Primary primary, ZoneId zone) {
+        list.add("Primary", primary.getInstanceId() + (primary.getConfirmed() ? "" : " (has not confirmed yet)"))
+                .add("Address", primary.getAddress())
+                .add("Labels", PoolText.labels(primary.getLabelsMap()))
+                .add("Epoch", Long.toString(primary.getEpoch()))
+                .add("Since", Words.timestamp(primary.getSince(), zone));
+    }
 
-        private static String nextInLine(Pool pool) {
-            if (pool.getNextInLineCount() > 0) {
-                return String.join(", ", pool.getNextInLineList());
-            }
-            return pool.getPaused() && pool.getSuccessors() > 0 ? "none, because the pool is paused" : "none";
+    private static String nextInLine(Pool pool) {
+        if (pool.getNextInLineCount() > 0) {
+            return String.join(", ", pool.getNextInLineList());
         }
+        return pool.getPaused() && pool.getSuccessors() > 0 ? "none, because the pool is paused" : "none";
+    }
 
-        private static String instances(Pool pool) {
-            return Words.count(Integer.toUnsignedLong(pool.getInstances()), "instance") + ", " + pool.getLive()
-                    + " live, " + pool.getSuccessors() + " could take over";
-        }
+    private static String instances(Pool pool) {
+        return Words.count(Integer.toUnsignedLong(pool.getInstances()), "instance") + ", " + pool.getLive() + " live, "
+                + pool.getSuccessors() + " could take over";
     }
 }

@@ -1,10 +1,11 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,11 +46,9 @@ import picocli.CommandLine.Parameters;
             "  coordctl pool set orders --check-in-interval 5s --lease-ttl 20s",
             "  coordctl pool set orders --failback --hold-down 10m",
         })
-public final class PoolSetCommand implements Callable<Integer> {
+public final class PoolSetCommand extends CliCommand {
 
     private static final int MAX_COMMENT_LENGTH = 256;
-
-    private final CommandContext context;
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -68,10 +66,6 @@ public final class PoolSetCommand implements Callable<Integer> {
 
     @Mixin
     private final RequesterOptions author = new RequesterOptions();
-
-    public PoolSetCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {
@@ -111,7 +105,7 @@ public final class PoolSetCommand implements Callable<Integer> {
      * is, and rejected.
      */
     private String comment(PoolSettings settings) {
-        String set = SettingsDescription.setValues(settings);
+        String set = PoolText.givenSettings(settings);
         String words = author.comment();
         if (words.isEmpty() || words.length() > MAX_COMMENT_LENGTH) {
             return words.isEmpty() ? set : words;
@@ -122,12 +116,10 @@ public final class PoolSetCommand implements Callable<Integer> {
 
     private int dryRun(ClusterClient cluster, PoolSettings settings) {
         UpdatePoolSettingsResponse foreseen = update(cluster, settings, true);
-        if (context.json()) {
-            context.printJson(foreseen);
-        } else {
+        context.printResult(foreseen, () -> {
             context.print(lines(preview(cluster, foreseen)));
             warnings(foreseen).forEach(context::printNotice);
-        }
+        });
         context.printNotice("Nothing was changed.");
         return 0;
     }
@@ -154,7 +146,7 @@ public final class PoolSetCommand implements Callable<Integer> {
 
     private Optional<Pool> before(ClusterClient cluster) {
         try {
-            return Optional.of(PoolLookup.fetch(cluster, pool));
+            return Optional.of(PoolQueries.fetch(cluster, pool));
         } catch (StatusRuntimeException refusal) {
             if (refusal.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
@@ -187,14 +179,12 @@ public final class PoolSetCommand implements Callable<Integer> {
     }
 
     private void show(UpdatePoolSettingsResponse response) {
-        if (context.json()) {
-            context.printJson(response);
-            return;
-        }
-        KeyValueList list = new KeyValueList().add("Pool", pool);
-        SettingsDescription.add(list, response.getSettings());
-        context.print(list.lines(context.screen()));
-        warnings(response).forEach(context::printNotice);
+        context.printResult(response, () -> {
+            KeyValueList list = new KeyValueList().add("Pool", pool);
+            PoolText.addSettings(list, response.getSettings());
+            context.print(list.lines(context.screen()));
+            warnings(response).forEach(context::printNotice);
+        });
     }
 
     /** Options for all settings of a pool. The cluster validates the values and knows the defaults. */
@@ -318,9 +308,9 @@ public final class PoolSetCommand implements Callable<Integer> {
 
         /** Table of the settings that change, including those that depend on another setting. */
         Table changes() {
-            Map<String, String> old = SettingsDescription.of(now);
+            Map<String, String> old = PoolText.settingValues(now);
             Table table = new Table("SETTING", before.isPresent() ? "NOW" : "DEFAULT", "NEW");
-            SettingsDescription.of(then).forEach((name, value) -> {
+            PoolText.settingValues(then).forEach((name, value) -> {
                 if (!value.equals(old.get(name))) {
                     table.add(List.of(Cell.of(name), Cell.of(String.valueOf(old.get(name))), Cell.of(value)));
                 }

@@ -1,24 +1,32 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.cli.text.KeyValueList;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.Change;
+import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
-import dev.coordinator.v1.ScheduledSwitchover;
 import dev.coordinator.v1.Suspension;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Text of a pool and of its parts, for tables, descriptions and messages. */
 public final class PoolText {
+
+    private static final String RANKING_INDENT = " ".repeat("2026-03-01T12:00:00  ".length());
 
     private PoolText() {}
 
@@ -87,7 +95,7 @@ public final class PoolText {
         String holder = alarm.getHolder().isEmpty() ? "no instance" : alarm.getHolder();
         return alarm.getInstanceId() + " (" + incarnation(alarm.getIncarnation(), alarm.getAddress())
                 + ") claimed epoch " + Long.toUnsignedString(alarm.getEpoch()) + " while " + holder + " was primary, "
-                + TimestampText.of(alarm.getTime(), zone);
+                + Words.timestamp(alarm.getTime(), zone);
     }
 
     /** "incarnation 7 at 10.0.0.3:80". */
@@ -114,32 +122,6 @@ public final class PoolText {
         return "by " + suspension.getActor() + comment + "; " + until;
     }
 
-    /** Text of a scheduled switchover. */
-    public static final class ScheduledSwitchoverText {
-
-        private ScheduledSwitchoverText() {}
-
-        /** "A switchover to app-2 is scheduled for 2026-03-01T22:30:00, in 8h 12m." */
-        public static String sentence(ScheduledSwitchover scheduled, ZoneId zone) {
-            return "A switchover" + to(scheduled) + " is scheduled for " + when(scheduled, zone) + ".";
-        }
-
-        /** "The switchover to app-2 that alice@laptop had scheduled for 2026-03-01T22:30:00 is cancelled." */
-        public static String cancelled(ScheduledSwitchover scheduled, ZoneId zone) {
-            return "The switchover" + to(scheduled) + " that " + scheduled.getActor() + " had scheduled for "
-                    + TimestampText.of(scheduled.getAt(), zone) + " is cancelled.";
-        }
-
-        private static String to(ScheduledSwitchover scheduled) {
-            return scheduled.getTo().isEmpty() ? "" : " to " + scheduled.getTo();
-        }
-
-        private static String when(ScheduledSwitchover scheduled, ZoneId zone) {
-            return TimestampText.of(scheduled.getAt(), zone) + ", in "
-                    + HumanDuration.roughAtMost(scheduled.getRemainingMs());
-        }
-    }
-
     /** The node's description of a change. Nodes of older releases send none: "granted from app-1 to app-2". */
     public static String describe(Change change) {
         if (!change.getText().isEmpty()) {
@@ -154,5 +136,55 @@ public final class PoolText {
         return change.getCandidatesList().stream()
                 .map(each -> each.getInstanceId() + " (" + Words.fromEnum(each.getVerdict()) + ")")
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Time and description of a change: one line, more if the terminal is narrow. */
+    public static List<String> changeLines(Change change, Screen screen, ZoneId zone) {
+        return screen.hanging(
+                Words.timestamp(change.getTime(), zone) + "  ",
+                SanitizedText.of(describe(change)),
+                Style.of(change.getSeverity()));
+    }
+
+    /** A change with the ranking below it: for grants, or with {@code everyRanking} for each change that has one. */
+    public static List<String> historyLines(Change change, Screen screen, ZoneId zone, boolean everyRanking) {
+        List<String> lines = new ArrayList<>(changeLines(change, screen, zone));
+        if ((everyRanking || change.getKind() == ChangeKind.CHANGE_KIND_GRANTED) && change.getCandidatesCount() > 0) {
+            lines.addAll(screen.hanging(RANKING_INDENT, SanitizedText.of("ranking: " + ranking(change)), Style.PLAIN));
+        }
+        return lines;
+    }
+
+    public static void addSettings(KeyValueList list, PoolSettings settings) {
+        settingValues(settings).forEach(list::add);
+    }
+
+    /** The settings' values by name, in a fixed order. */
+    static Map<String, String> settingValues(PoolSettings settings) {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("check-in-interval", HumanDuration.exact(settings.getCheckInIntervalMs()));
+        values.put("lease-ttl", HumanDuration.exact(settings.getLeaseTtlMs()));
+        values.put("safety-margin", HumanDuration.exact(settings.getSafetyMarginMs()));
+        values.put("retention", HumanDuration.exact(settings.getRetentionMs()));
+        values.put("flap-window", HumanDuration.exact(settings.getFlapWindowMs()));
+        values.put("min-candidates", Integer.toString(settings.getMinCandidates()));
+        values.put("bootstrap-wait", bootstrapWait(settings));
+        values.put("drain-timeout", HumanDuration.exact(settings.getDrainTimeoutMs()));
+        values.put("failback", settings.getFailback() ? "yes" : "no");
+        values.put("hold-down", HumanDuration.exact(settings.getHoldDownMs()));
+        return values;
+    }
+
+    /** The settings that have a value, on one line: {@code lease-ttl 20s, failback yes}. */
+    static String givenSettings(PoolSettings settings) {
+        Map<String, String> values = settingValues(settings);
+        return settings.getAllFields().keySet().stream()
+                .map(field -> field.getName().replaceFirst("_ms$", "").replace('_', '-'))
+                .map(name -> name + " " + values.get(name))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String bootstrapWait(PoolSettings settings) {
+        return settings.getBootstrapWaitMs() == 0 ? "0 (no limit)" : HumanDuration.exact(settings.getBootstrapWaitMs());
     }
 }

@@ -118,7 +118,6 @@ final class GuardProcess {
         return gone.map("gone guard"::equals);
     }
 
-    /** Kills the guard. */
     void kill() {
         process.destroyForcibly();
     }

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.run;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
@@ -17,12 +17,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,11 +61,9 @@ import picocli.CommandLine.Parameters;
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
         })
-public final class RunCommand implements Callable<Integer> {
+public final class RunCommand extends CliCommand {
 
     private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
-
-    private final CommandContext context;
 
     @Option(names = "--pool", order = 1, required = true, paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -105,10 +101,6 @@ public final class RunCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
-
-    public RunCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() throws InterruptedException {
@@ -184,12 +176,7 @@ public final class RunCommand implements Callable<Integer> {
 
     /** Time stamp in the format of 'join'; empty for the journal, which adds its own. */
     private String time() {
-        if (isJournal()) {
-            return "";
-        }
-        DateTimeFormatter format = DateTimeFormatter.ofPattern(
-                context.screen().columns().isPresent() ? "HH:mm:ss.SSS" : "yyyy-MM-dd'T'HH:mm:ss.SSS");
-        return format.format(Instant.now().atZone(context.zone())) + " ";
+        return isJournal() ? "" : context.screen().logTime(ZonedDateTime.now(context.zone())) + " ";
     }
 
     /** Whether standard error is connected to the journal: systemd passes its device and inode as DEVICE:INODE. */

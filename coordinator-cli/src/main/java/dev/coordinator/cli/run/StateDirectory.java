@@ -246,9 +246,12 @@ final class StateDirectory implements AutoCloseable {
                             + " has to expire first.");
             return nothing;
         }
-        reporter.accept(
-                state + " is damaged, so earlier runs are unknown. The lease of an earlier run has to expire first.");
-        return nothing;
+        if (parseResult instanceof RunHistory.ParseResult.Corrupt) {
+            reporter.accept(state
+                    + " is damaged, so earlier runs are unknown. The lease of an earlier run has to expire first.");
+            return nothing;
+        }
+        throw new IllegalStateException("unknown result " + parseResult);
     }
 
     /** Replaces the file atomically, also if the machine crashes. */

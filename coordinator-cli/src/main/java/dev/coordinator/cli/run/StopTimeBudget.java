@@ -1,5 +1,8 @@
 package dev.coordinator.cli.run;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import dev.coordinator.cli.text.HumanDuration;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,21 +83,16 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
         if (asked.isPresent()) {
             return new StopTimeBudget(asked.get());
         }
-        Duration stop = shorter(DEFAULT, most);
+        Duration stop = min(DEFAULT, most);
         Duration margin = leaseSettings.get().margin();
-        return new StopTimeBudget(
-                stop, shorter(stop, margin.compareTo(MIN_BEFORE_LEASE_END) < 0 ? MIN_BEFORE_LEASE_END : margin));
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+        return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
     }
 
     /** Reduces the time to a third of a lease, if settings were unknown or have changed. */
     StopTimeBudget cappedFor(Duration lease) {
         Duration third = lease.dividedBy(3).minus(RESERVE);
         Duration most = third.isNegative() ? Duration.ZERO : third;
-        return stop.compareTo(most) <= 0 ? this : new StopTimeBudget(most, shorter(beforeLeaseEnd, most), provisional);
+        return stop.compareTo(most) <= 0 ? this : new StopTimeBudget(most, min(beforeLeaseEnd, most), provisional);
     }
 
     /**
@@ -140,7 +138,7 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
      * Deadlines at which a program is asked to stop, and killed, unless its lease is renewed before.
      *
      * @param stopAt in hundredths of a second of {@link UptimeClock}
-     * @param killAt in the same unit; not before {@code term}
+     * @param killAt in the same unit; not before {@code stopAt}
      */
     record StopDeadlines(long stopAt, long killAt) {
 

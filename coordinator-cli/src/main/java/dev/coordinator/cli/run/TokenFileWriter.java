@@ -1,16 +1,14 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -86,12 +84,7 @@ final class TokenFileWriter implements AutoCloseable {
     private void replace(String token) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
-        try (var out = Files.newByteChannel(
-                next,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            out.write(StandardCharsets.US_ASCII.encode(token + "\n"));
-        }
+        PrivateFiles.create(next, (token + "\n").getBytes(StandardCharsets.US_ASCII));
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  * <p>In some sandboxes the uptime follows the wall clock. If that were set back, a lease would seem to last longer, so
  * this clock never falls behind monotonic time. A guard starts with the offset {@link MonotonicUptime#offset}, and corrects its
  * clock in the same way from then on.
+ *
+ * <p>The client library's clock can't be used, because a shell script must read the same time.
  */
 @FunctionalInterface
 interface UptimeClock {

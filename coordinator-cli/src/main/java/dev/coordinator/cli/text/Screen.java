@@ -1,5 +1,7 @@
 package dev.coordinator.cli.text;
 
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,5 +72,11 @@ public record Screen(OptionalInt columns, boolean colours) {
 
     public String style(Style style, String text) {
         return colours ? style.on(text) : text;
+    }
+
+    /** Start of a log line: the time with milliseconds; on a terminal without the date. */
+    public String logTime(ZonedDateTime time) {
+        String pattern = columns.isPresent() ? "HH:mm:ss.SSS" : "yyyy-MM-dd'T'HH:mm:ss.SSS";
+        return DateTimeFormatter.ofPattern(pattern).format(time);
     }
 }

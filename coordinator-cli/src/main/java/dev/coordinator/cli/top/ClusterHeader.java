@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Header of the screen: quorum, rates, age of the data, and nodes. */
-final class ClusterHeader {
+record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canvas canvas) {
 
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
@@ -28,18 +28,6 @@ final class ClusterHeader {
 
     /** Minimum width to show the nodes' addresses. */
     private static final int COLUMNS_FOR_ADDRESSES = 72;
-
-    private final ClusterSnapshot snapshot;
-    private final TimePoint now;
-    private final ZoneId zone;
-    private final Canvas canvas;
-
-    ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canvas canvas) {
-        this.snapshot = snapshot;
-        this.now = now;
-        this.zone = zone;
-        this.canvas = canvas;
-    }
 
     /**
      * All lines.

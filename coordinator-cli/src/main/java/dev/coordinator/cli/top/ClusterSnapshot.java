@@ -10,6 +10,7 @@ import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,25 @@ record ClusterSnapshot(
 
         PoolListing markStale(String trouble) {
             return new PoolListing(pools, truncated, dataSource.markStale(trouble));
+        }
+
+        /** The pools that match the filter, in the selected order, extrapolated to the present. */
+        List<Pool> visible(ViewState view, TimePoint now) {
+            Comparator<Pool> order = view.sortOrder().comparator();
+            return pools.stream()
+                    .filter(pool -> matches(pool, view.filter().toLowerCase(Locale.ROOT)))
+                    .map(pool -> dataSource.extrapolate(pool, now))
+                    .sorted(view.reversed() ? order.reversed() : order)
+                    .toList();
+        }
+
+        private static boolean matches(Pool pool, String filter) {
+            return filter.isEmpty()
+                    || pool.getName().toLowerCase(Locale.ROOT).contains(filter)
+                    || pool.getPrimary()
+                            .getInstanceId()
+                            .toLowerCase(Locale.ROOT)
+                            .contains(filter);
         }
     }
 
@@ -163,6 +183,18 @@ record ClusterSnapshot(
          */
         long millisUntil(TimePoint now) {
             return isStale() ? 0 : now.millisSince(time);
+        }
+
+        Pool extrapolate(Pool pool, TimePoint now) {
+            return pool.toBuilder()
+                    .setLeaseRemainingMs(Math.max(0, pool.getLeaseRemainingMs() - millisUntil(now)))
+                    .build();
+        }
+
+        Instance extrapolate(Instance instance, TimePoint now) {
+            return instance.toBuilder()
+                    .setLastCheckInAgoMs(instance.getLastCheckInAgoMs() + millisUntil(now))
+                    .build();
         }
     }
 

@@ -9,6 +9,8 @@ import java.util.Optional;
  *
  * <p>The key Esc is distinguished from a sequence by time: the characters of a sequence arrive at once. Unknown
  * sequences are skipped.
+ *
+ * <p>JLine's {@code BindingReader} isn't used, because it would report the rest of an unknown sequence as typed text.
  */
 final class KeyReader {
 

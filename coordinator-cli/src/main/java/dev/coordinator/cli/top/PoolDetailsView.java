@@ -1,16 +1,13 @@
 package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.instance.InstanceTable;
-import dev.coordinator.cli.pool.HistoryCommand.HistoryText;
-import dev.coordinator.cli.pool.PoolCommand.PoolDescription;
+import dev.coordinator.cli.pool.PoolCommand;
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.pool.SettingsDescription;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
-import dev.coordinator.cli.top.PoolRow.ExtrapolatedState;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
@@ -19,22 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** View of one pool: state, instances, latest changes and settings. */
-final class PoolDetailsView {
+record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas canvas) {
 
     /** With fewer columns the table of instances is shorter. */
     private static final int COLUMNS_FOR_ALL = 100;
-
-    private final PoolDetails details;
-    private final TimePoint now;
-    private final ZoneId zone;
-    private final Canvas canvas;
-
-    PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas canvas) {
-        this.details = details;
-        this.now = now;
-        this.zone = zone;
-        this.canvas = canvas;
-    }
 
     /** All lines, including those that don't fit on the screen. */
     List<String> lines() {
@@ -47,26 +32,24 @@ final class PoolDetailsView {
                     2));
             return lines;
         }
-        long passed = details.dataSource().millisUntil(now);
-        Pool pool = ExtrapolatedState.pool(details.pool().get(), passed);
+        Pool pool = details.dataSource().extrapolate(details.pool().get(), now);
         lines.add(canvas.line(PoolText.style(pool), pool.getName() + ": " + PoolText.summary(pool)));
-        lines.addAll(
-                PoolDescription.currentState(new KeyValueList(), pool, zone).lines(canvas.screen()));
-        addInstances(lines, pool, passed);
+        lines.addAll(PoolCommand.currentState(new KeyValueList(), pool, zone).lines(canvas.screen()));
+        addInstances(lines, pool);
         addChanges(lines);
         heading(lines, "Settings");
         KeyValueList settings = new KeyValueList();
-        SettingsDescription.add(settings, pool.getSettings());
+        PoolText.addSettings(settings, pool.getSettings());
         lines.addAll(settings.lines(canvas.screen()));
         return lines;
     }
 
-    private void addInstances(List<String> lines, Pool pool, long passed) {
+    private void addInstances(List<String> lines, Pool pool) {
         if (details.instances().isEmpty()) {
             return;
         }
         List<Instance> instances = details.instances().stream()
-                .map(each -> ExtrapolatedState.instance(each, passed))
+                .map(each -> details.dataSource().extrapolate(each, now))
                 .toList();
         lines.add("");
         lines.addAll(InstanceTable.withTimeToLoss(
@@ -87,7 +70,7 @@ final class PoolDetailsView {
         }
         heading(lines, "Latest changes, newest first");
         for (Change change : details.changes()) {
-            lines.addAll(new HistoryText(canvas.screen(), zone, false).lines(change));
+            lines.addAll(PoolText.historyLines(change, canvas.screen(), zone, false));
         }
     }
 

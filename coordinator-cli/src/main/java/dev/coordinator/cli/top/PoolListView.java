@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** View of the list of pools: a summary and one page. */
-final class PoolListView {
+record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Canvas canvas) {
 
     private static final String SELECTED = "> ";
     private static final String OTHER = "  ";
@@ -25,25 +25,11 @@ final class PoolListView {
     private static final int COLUMNS_FOR_COUNTS = 76;
     private static final int COLUMNS_FOR_EPOCH = 100;
 
-    private final PoolListing listing;
-    private final List<PoolRow> rows;
-    private final ViewState view;
-    private final Canvas canvas;
-
-    PoolListView(PoolListing listing, List<PoolRow> rows, ViewState view, Canvas canvas) {
-        this.listing = listing;
-        this.rows = rows;
-        this.view = view;
-        this.canvas = canvas;
-    }
-
     /** "1200 pools by trouble: 1 no primary, 3 draining, 1196 held." */
     List<String> summary() {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        List<Pool> byUrgency = rows.stream()
-                .map(PoolRow::pool)
-                .sorted(Comparator.comparingInt(PoolText::rank))
-                .toList();
+        List<Pool> byUrgency =
+                rows.stream().sorted(Comparator.comparingInt(PoolText::rank)).toList();
         byUrgency.forEach(pool -> counts.merge(PoolText.mostUrgent(pool), 1, Integer::sum));
         Style style = byUrgency.isEmpty() ? Style.PLAIN : PoolText.style(byUrgency.get(0));
         String kinds = counts.entrySet().stream()
@@ -69,7 +55,7 @@ final class PoolListView {
         }
         int selected = selected();
         int from = selected / most * most;
-        List<PoolRow> shown = rows.subList(from, Math.min(rows.size(), from + most));
+        List<Pool> shown = rows.subList(from, Math.min(rows.size(), from + most));
         List<String> lines = new ArrayList<>();
         List<String> plain = table(shown).lines(canvas.screen(SELECTED.length()));
         for (int line = 0; line < plain.size(); line++) {
@@ -80,29 +66,26 @@ final class PoolListView {
 
     private int selected() {
         for (int index = 0; index < rows.size(); index++) {
-            if (rows.get(index).name().equals(view.selected())) {
+            if (rows.get(index).getName().equals(view.selected())) {
                 return index;
             }
         }
         return 0;
     }
 
-    private Table table(List<PoolRow> shown) {
+    private Table table(List<Pool> shown) {
         boolean hasCounts = canvas.columns() >= COLUMNS_FOR_COUNTS;
-        return new Columns<PoolRow>()
-                .add("POOL", PoolRow::name)
-                .add("STATE", row -> new Cell(PoolText.summary(row.pool()), PoolText.style(row.pool())))
+        return new Columns<Pool>()
+                .add("POOL", Pool::getName)
+                .add("STATE", pool -> new Cell(PoolText.summary(pool), PoolText.style(pool)))
                 .addIf(
                         canvas.columns() >= COLUMNS_FOR_PRIMARY,
                         "PRIMARY",
-                        row -> row.pool().getPrimary().getInstanceId())
-                .addIf(canvas.columns() >= COLUMNS_FOR_EPOCH, "EPOCH", row -> PoolText.epoch(row.pool()))
-                .add("LEASE", row -> PoolText.leaseLeft(row.pool()))
-                .addIf(
-                        hasCounts,
-                        "LIVE",
-                        row -> row.pool().getLive() + " of " + row.pool().getInstances())
-                .addIf(hasCounts, "SUCCESSORS", row -> PoolText.successors(row.pool()))
+                        pool -> pool.getPrimary().getInstanceId())
+                .addIf(canvas.columns() >= COLUMNS_FOR_EPOCH, "EPOCH", PoolText::epoch)
+                .add("LEASE", PoolText::leaseLeft)
+                .addIf(hasCounts, "LIVE", pool -> pool.getLive() + " of " + pool.getInstances())
+                .addIf(hasCounts, "SUCCESSORS", PoolText::successors)
                 .of(shown);
     }
 }

@@ -4,6 +4,7 @@ import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.v1.Pool;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class ScreenRenderer {
     }
 
     private Frame list(ClusterSnapshot snapshot, ViewState view, TimePoint now, Canvas canvas) {
-        List<PoolRow> rows = PoolRow.of(snapshot.poolListing(), view, now);
+        List<Pool> rows = snapshot.poolListing().visible(view, now);
         PoolListView list = new PoolListView(snapshot.poolListing(), rows, view, canvas);
         List<String> lines = new ArrayList<>(new ClusterHeader(snapshot, now, zone, canvas)
                 .lines(snapshot.poolListing().dataSource()));
@@ -56,7 +57,7 @@ final class ScreenRenderer {
         lines.addAll(list.page(room));
         return new Frame(
                 bounded(lines, footer(view, canvas), canvas),
-                rows.stream().map(PoolRow::name).toList(),
+                rows.stream().map(Pool::getName).toList(),
                 room,
                 0);
     }

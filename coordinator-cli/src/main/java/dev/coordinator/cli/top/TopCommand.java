@@ -1,6 +1,6 @@
 package dev.coordinator.cli.top;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -31,13 +30,11 @@ import picocli.CommandLine.Option;
             "",
             "The timeout for each request is 1s, or --timeout if that is shorter.",
         })
-public final class TopCommand implements Callable<Integer> {
+public final class TopCommand extends CliCommand {
 
     private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
     private static final Duration MAX_INTERVAL = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    private final CommandContext context;
 
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only pools whose names start with this.")
     private String prefix = "";
@@ -62,10 +59,6 @@ public final class TopCommand implements Callable<Integer> {
             defaultValue = "trouble",
             description = "Sort order: trouble, name, lease or change. Default: ${DEFAULT-VALUE}.")
     private String sort = "";
-
-    public TopCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Override
     public Integer call() {
@@ -151,7 +144,6 @@ public final class TopCommand implements Callable<Integer> {
             thread.start();
         }
 
-        /** The latest snapshot. */
         ClusterSnapshot snapshot() {
             pollingError.ifPresent(failure -> {
                 throw new IllegalStateException("reading the cluster failed", failure);

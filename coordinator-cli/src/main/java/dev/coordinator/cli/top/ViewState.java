@@ -2,6 +2,7 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.v1.Pool;
 import java.util.Comparator;
 import java.util.List;
 
@@ -81,14 +82,17 @@ record ViewState(
         }
 
         /** Pools that are equal in this order are sorted by name. */
-        Comparator<PoolRow> comparator() {
-            Comparator<PoolRow> first = switch (this) {
-                case TROUBLE -> Comparator.comparingInt(row -> PoolText.rank(row.pool()));
-                case NAME -> Comparator.comparing(PoolRow::name);
-                case LEASE -> Comparator.comparingLong(PoolRow::leaseLeft);
-                case CHANGE -> Comparator.comparingLong(PoolRow::changedAt).reversed();
+        Comparator<Pool> comparator() {
+            Comparator<Pool> first = switch (this) {
+                case TROUBLE -> Comparator.comparingInt(PoolText::rank);
+                case NAME -> Comparator.comparing(Pool::getName);
+                case LEASE ->
+                    Comparator.comparingLong(pool -> pool.hasPrimary() ? pool.getLeaseRemainingMs() : Long.MAX_VALUE);
+                case CHANGE ->
+                    Comparator.comparingLong(
+                            pool -> -pool.getLastChange().getTime().getSeconds());
             };
-            return first.thenComparing(PoolRow::name);
+            return first.thenComparing(Pool::getName);
         }
 
         /** The next order when the user presses the key. */

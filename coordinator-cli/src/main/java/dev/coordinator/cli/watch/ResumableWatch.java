@@ -24,6 +24,8 @@ import java.util.function.Predicate;
  * <p>It continues after the last delivered message, so that messages are neither lost nor delivered twice. If no
  * endpoint responds, it retries with increasing pauses. It fails if no endpoint responds in the first round, or if none
  * has responded for {@code retryFor}.
+ *
+ * <p>It doesn't use the rounds of {@link ClusterClient}: a watch has no deadline, and each message starts a new round.
  */
 public final class ResumableWatch {
 
@@ -86,6 +88,10 @@ public final class ResumableWatch {
      * @throws StatusRuntimeException if the cluster rejects the watch
      */
     public void run(Predicate<WatchResponse> receiver) {
+        cancellation.context().run(() -> followEndpoints(receiver));
+    }
+
+    private void followEndpoints(Predicate<WatchResponse> receiver) {
         silentSinceNanos = System.nanoTime();
         for (int turn = 0; !cancellation.isCancelled(); turn++) {
             Endpoint endpoint = endpoints.get(turn % endpoints.size());

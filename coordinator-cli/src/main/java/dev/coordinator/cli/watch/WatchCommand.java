@@ -1,26 +1,21 @@
 package dev.coordinator.cli.watch;
 
 import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.TextWidth;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
-import io.grpc.Context;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,9 +31,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl watch orders",
             "  coordctl watch --prefix eu/ -o json",
         })
-public final class WatchCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class WatchCommand extends CliCommand {
 
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "Watch only this pool.")
     private String pool = "";
@@ -59,25 +52,19 @@ public final class WatchCommand implements Callable<Integer> {
             description = "Fail if no node has responded for this long. Default: ${DEFAULT-VALUE}.")
     private Duration retryFor = Duration.ZERO;
 
-    public WatchCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         if (!pool.isEmpty() && !prefix.isEmpty()) {
             throw new UsageException("Give either a pool or --prefix, not both.");
         }
-        Predicate<WatchResponse> receiver = receiver();
+        WatchLine line = new WatchLine(context.screen(), context.zone());
         CancellationSignal cancellation = new CancellationSignal();
         try (ClusterClient cluster = context.clusterClient()) {
             ResumableWatch watch = new ResumableWatch(cluster, request(), retryFor, cancellation, this::note);
             context.onInterrupt(cancellation::cancel);
-            Context before = cancellation.context().attach();
             try {
-                watch.run(receiver);
+                watch.run(message -> context.printEvent(message, () -> context.print(line.of(message))));
             } finally {
-                cancellation.context().detach(before);
                 noteCursor(watch.cursor());
             }
         } finally {
@@ -92,14 +79,6 @@ public final class WatchCommand implements Callable<Integer> {
                 .setPrefix(prefix)
                 .setCursor(cursor)
                 .build();
-    }
-
-    private Predicate<WatchResponse> receiver() {
-        if (context.json()) {
-            return message -> context.print(MessageJson.line(message));
-        }
-        WatchLine line = new WatchLine(context.screen(), context.zone());
-        return message -> context.print(String.join("\n", line.of(message)));
     }
 
     private void note(String text) {
@@ -119,20 +98,12 @@ public final class WatchCommand implements Callable<Integer> {
      * <p>Lines are printed as they arrive, so the column widths are fixed and suit most names. On a terminal the date is
      * omitted to leave more space for the description.
      */
-    static final class WatchLine {
+    record WatchLine(Screen screen, ZoneId zone) {
 
         private static final int DATE_WIDTH = "2026-03-01T".length();
         private static final int TIME_WIDTH = "2026-03-01T12:00:00".length();
         private static final int KIND_WIDTH = 10;
         private static final int POOL_WIDTH = 16;
-
-        private final Screen screen;
-        private final ZoneId zone;
-
-        WatchLine(Screen screen, ZoneId zone) {
-            this.screen = screen;
-            this.zone = zone;
-        }
 
         List<String> of(WatchResponse message) {
             return switch (message.getMessageCase()) {
@@ -154,7 +125,7 @@ public final class WatchCommand implements Callable<Integer> {
 
         private List<String> of(Change change) {
             return lines(
-                    TimestampText.of(change.getTime(), zone),
+                    Words.timestamp(change.getTime(), zone),
                     change.getPool(),
                     Words.fromEnum(change.getKind()),
                     Style.of(change.getSeverity()),

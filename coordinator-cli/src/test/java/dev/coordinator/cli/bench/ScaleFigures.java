@@ -7,7 +7,6 @@ import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterUnavailableException;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -249,9 +248,7 @@ final class ScaleFigures {
                         .callEach(clusterClient.endpoints(), method, question, clusterClient.timeout())
                         .values()
                         .stream()
-                        .flatMap(callResult -> callResult instanceof CallResult.Succeeded<A> succeeded
-                                ? Stream.of(succeeded.response())
-                                : Stream.empty())
+                        .flatMap(callResult -> callResult.response().stream())
                         .toList();
             }
         }

@@ -62,9 +62,7 @@ final class SocketErrorsTest {
         try (ClusterClient clusterClient = new ClusterClient(List.of(endpoint), timeout)) {
             CallResult<?> callResult = clusterClient.callNode(
                     endpoint, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
-            return callResult instanceof CallResult.Failed<?> failed
-                    ? failed.failedAttempt().description()
-                    : "answered";
+            return callResult.failure().map(FailedAttempt::description).orElse("answered");
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Surroundings of a client: its clock, event loop, threads and network. <b>Not for applications</b>: these types may
- * change in any release. The test kit simulates them, so that a test controls the time.
+ * Parts of the client that coordctl and the test kit use, too. <b>Not for applications</b>: these types may change in
+ * any release.
  */
 @NullMarked
 package dev.coordinator.client.internal;

@@ -69,6 +69,6 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
      * @throws IllegalArgumentException if a file is missing or invalid; the message names the file and the reason
      */
     public SSLContext context() {
-        return JdkSslContexts.context(this, PemFileContents.read(this));
+        return PemFileContents.read(this).sslContext(this);
     }
 }

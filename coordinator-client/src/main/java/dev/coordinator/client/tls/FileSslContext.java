@@ -17,6 +17,8 @@ import javax.net.ssl.SSLSessionContext;
 /**
  * SSL context that reads the files again for each new connection. If they have become invalid, it uses their last valid
  * content.
+ *
+ * <p>Unlike a node's reloading, this needs no thread, and no code of the server.
  */
 final class FileSslContext extends SslContext {
 
@@ -59,7 +61,7 @@ final class FileSslContext extends SslContext {
     private SslContext build(PemFileContents texts) {
         // The settings of GrpcSslContexts, which is slower: it first tests whether this Java supports TLS.
         return new JdkSslContext(
-                JdkSslContexts.context(tls, texts),
+                texts.sslContext(tls),
                 true,
                 Http2SecurityUtil.CIPHERS,
                 SupportedCipherSuiteFilter.INSTANCE,

@@ -1,17 +1,21 @@
 package dev.coordinator.client.tls;
 
+import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.client.tls.SingleKeyManager.KeyAndChain;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Content of the TLS files at one moment. Each byte is one character. */
+/** Content of the TLS files at one moment, from which SSL contexts are created. */
 record PemFileContents(Optional<String> authorities, Optional<String> certificate, Optional<String> key) {
-
-    private static final int MAX_BYTES = 1 << 20;
 
     static PemFileContents read(ClientTls tls) {
         return new PemFileContents(
@@ -21,22 +25,10 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
     }
 
     private static String read(Path file) {
-        try (var in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IllegalArgumentException(file + ": must not be longer than 1 MiB");
-            }
-            // PEM is found anywhere in the text, also after a byte-order mark. Redirection in PowerShell writes
-            // UTF-16.
-            boolean isUtf16 =
-                    bytes.length > 1 && ((bytes[0] == -2 && bytes[1] == -1) || (bytes[0] == -1 && bytes[1] == -2));
-            return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException(file + ": does not exist", e);
-        } catch (AccessDeniedException e) {
-            throw new IllegalArgumentException(file + ": this user has no permission to read it", e);
+        try {
+            return TextFiles.read(file);
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + ": can't be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
@@ -51,6 +43,45 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
     /** Omits the content, which includes a secret key. */
     @Override
     public String toString() {
-        return "FileTexts[]";
+        return "PemFileContents";
+    }
+
+    /**
+     * Creates a context.
+     *
+     * @throws IllegalArgumentException if a file is invalid; the message names the file and the reason
+     */
+    SSLContext sslContext(ClientTls tls) {
+        TrustManager[] trusted = {new HostnameVerifyingTrustManager(trusted(tls))};
+        Optional<KeyManager[]> keyManagers = tls.own()
+                .map(own -> KeyAndChain.read(own, certificate.orElseThrow(), key.orElseThrow()))
+                .map(identity -> new KeyManager[] {new SingleKeyManager(identity)});
+        try {
+            SSLContext context = SSLContext.getInstance("TLSv1.3");
+            context.init(keyManagers.orElse(null), trusted, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java doesn't support TLS 1.3", e);
+        }
+    }
+
+    private X509ExtendedTrustManager trusted(ClientTls tls) {
+        try {
+            KeyStore store = authorities.isPresent() ? store(tls, authorities.get()) : null;
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("this Java can't check certificates", e);
+        }
+    }
+
+    private static KeyStore store(ClientTls tls, String authorities) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate authority : PemCertificates.read(tls.authorities().orElseThrow(), authorities)) {
+            store.setCertificateEntry(Integer.toString(store.size()), authority);
+        }
+        return store;
     }
 }

@@ -141,7 +141,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         /** Omits the key, which is secret. */
         @Override
         public String toString() {
-            return "OwnIdentity[" + chain.get(0).getSubjectX500Principal() + "]";
+            return "KeyAndChain[" + chain.get(0).getSubjectX500Principal() + "]";
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
  * TLS of connections to nodes: trusted authorities, client certificates, and explanations of failures.
  *
- * <p><b>May import</b> no other package of this project.
+ * <p><b>May import</b> {@code internal}, and no other package of this project.
  */
 @NullMarked
 package dev.coordinator.client.tls;

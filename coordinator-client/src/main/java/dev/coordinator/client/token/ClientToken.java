@@ -1,5 +1,6 @@
 package dev.coordinator.client.token;
 
+import dev.coordinator.client.internal.TextFiles;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -9,10 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -66,23 +64,11 @@ public final class ClientToken {
     }
 
     private static String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IllegalArgumentException(file + ": a token must not be longer than 8 KiB");
-            }
-            return decode(bytes);
+        try {
+            return TextFiles.read(file);
         } catch (IOException e) {
-            throw new UncheckedIOException("the token in " + file + " can't be read", e);
+            throw new UncheckedIOException(e.getMessage(), e);
         }
-    }
-
-    /** Notepad and PowerShell start files with a byte-order mark, and redirection in PowerShell writes UTF-16. */
-    private static String decode(byte[] bytes) {
-        boolean isUtf16 =
-                bytes.length > 1 && ((bytes[0] == -2 && bytes[1] == -1) || (bytes[0] == -1 && bytes[1] == -2));
-        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
     /**

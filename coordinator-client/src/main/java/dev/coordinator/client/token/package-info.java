@@ -1,7 +1,7 @@
 /**
  * Authentication of a client by a token.
  *
- * <p><b>May import</b> no other package of this project.
+ * <p><b>May import</b> {@code internal}, and no other package of this project.
  */
 @NullMarked
 package dev.coordinator.client.token;

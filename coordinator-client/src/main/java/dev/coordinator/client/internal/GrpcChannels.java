@@ -1,40 +1,120 @@
-package dev.coordinator.client;
+package dev.coordinator.client.internal;
 
+import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.client.UnixEndpoint;
+import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Factory of gRPC channels to the TCP ports of nodes, for any host name.
+ * Factory of gRPC channels to nodes.
  *
  * <p>gRPC rejects host names that {@link URI} rejects, such as names with an underscore, which Docker and Compose
  * generate. For those, this class provides a name resolver and the authority from which TLS takes the name or address
  * to verify: a name without the port, an IPv6 address without its zone.
  */
-public final class TcpChannels {
+public final class GrpcChannels {
 
     private static final String SCHEME = "coordinator-host";
 
-    private TcpChannels() {}
+    private static final int MAX_MESSAGE_BYTES = 256 * 1024;
+    private static final int MAX_METADATA_BYTES = 16 * 1024;
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
-    /** Returns the builder of a channel, which connects on first use. */
-    public static NettyChannelBuilder to(TcpEndpoint endpoint, ChannelCredentials credentials) {
+    private GrpcChannels() {}
+
+    /** Opens a channel for check-ins. Limits on received data are low, because responses are small. */
+    public static ManagedChannel openForCheckIns(
+            Endpoint endpoint, ChannelCredentials credentials, Optional<ClientToken> token) {
+        NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .maxInboundMetadataSize(MAX_METADATA_BYTES)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
+        if (endpoint instanceof TcpEndpoint) {
+            return builder.build();
+        }
+        // The threads that channels share support only TCP.
+        EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true));
+        ManagedChannel channel = builder.eventLoopGroup(thread).build();
+        onShutdown(channel, () -> {
+            var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        });
+        return channel;
+    }
+
+    private static void onShutdown(ManagedChannel channel, Runnable then) {
+        ConnectivityState state = channel.getState(false);
+        if (state == ConnectivityState.SHUTDOWN) {
+            then.run();
+        } else {
+            channel.notifyWhenStateChanged(state, () -> onShutdown(channel, then));
+        }
+    }
+
+    /**
+     * Returns the builder of a channel, which connects on first use. Callbacks run on the network thread. The keepalive
+     * detects a node that disappeared silently within 15 s, the shortest time that gRPC allows.
+     *
+     * @param credentials for TCP. A Unix domain socket uses none, and the caller must set an NIO event loop for it
+     * @param token sent with each call
+     */
+    public static NettyChannelBuilder builder(
+            Endpoint endpoint, Supplier<ChannelCredentials> credentials, Optional<ClientToken> token) {
+        NettyChannelBuilder builder;
+        if (endpoint instanceof TcpEndpoint tcp) {
+            builder = tcpBuilder(tcp, credentials.get());
+        } else if (endpoint instanceof UnixEndpoint unix) {
+            builder = unixBuilder(unix);
+        } else {
+            throw new IllegalArgumentException("unknown endpoint " + endpoint);
+        }
+        return builder.directExecutor()
+                .disableRetry()
+                .keepAliveTime(10, TimeUnit.SECONDS)
+                .keepAliveTimeout(5, TimeUnit.SECONDS)
+                .intercept(token.map(ClientToken::interceptor).stream().toList());
+    }
+
+    private static NettyChannelBuilder unixBuilder(UnixEndpoint endpoint) {
+        return NettyChannelBuilder.forAddress(
+                        UnixDomainSocketAddress.of(endpoint.path()), InsecureChannelCredentials.create())
+                .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                // gRPC sets this option, which Unix domain sockets don't support.
+                .withOption(ChannelOption.SO_KEEPALIVE, null)
+                .overrideAuthority("localhost");
+    }
+
+    private static NettyChannelBuilder tcpBuilder(TcpEndpoint endpoint, ChannelCredentials credentials) {
         String host = endpoint.host();
         int zone = host.indexOf('%');
         if (zone < 0 && isKnownToUri(host)) {
@@ -90,7 +170,7 @@ public final class TcpChannels {
         public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
             return target.getScheme().equals(SCHEME)
                     ? new HostResolver(
-                            TcpEndpoint.parse(target.getPath().substring(1)),
+                            (TcpEndpoint) Endpoint.parse(target.getPath().substring(1)),
                             Objects.requireNonNull(args.getOffloadExecutor(), "gRPC's own"))
                     : null;
         }
