@@ -1,20 +1,32 @@
 package dev.coordinator.cli;
 
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.CommonOptions.DurationConverter;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
-import dev.coordinator.cli.command.ParseErrorMessages;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
+import dev.coordinator.cli.text.SpellingSuggestion;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the command line tool {@code coordctl}. */
 public final class Coordctl {
@@ -148,6 +160,94 @@ public final class Coordctl {
 
         static void configure() {
             System.setProperty(CONFIGURATION, SilentLogging.class.getName());
+        }
+    }
+
+    @Command(
+            name = "version",
+            description = "Show the version of coordctl. 'coordctl status' shows the versions of the nodes.",
+            footer = {
+                "",
+                "  coordctl version",
+            })
+    static final class VersionCommand extends CliCommand {
+
+        @Override
+        public Integer call() {
+            context.printResult(
+                    new JsonObjectBuilder().with("version", context.version()).build(), line(context.version()));
+            return 0;
+        }
+
+        static String line(String version) {
+            return "coordctl " + version;
+        }
+    }
+
+    /** Error messages for invalid command lines, with a suggestion for a mistyped word. */
+    static final class ParseErrorMessages {
+
+        private ParseErrorMessages() {}
+
+        /** Returns one or two sentences on one line. */
+        static String explain(ParameterException failure) {
+            if (failure instanceof UnmatchedArgumentException unmatched
+                    && !unmatched.getUnmatched().isEmpty()) {
+                CommandSpec command = failure.getCommandLine().getCommandSpec();
+                String word = unmatched.getUnmatched().get(0);
+                return unmatched.isUnknownOption() ? unknownOption(command, word) : unexpectedArgument(command, word);
+            }
+            return String.join(" ", String.valueOf(failure.getMessage()).lines().toList());
+        }
+
+        /** "Unknown command 'stauts'. Did you mean 'status'?" */
+        static String unknownCommand(CommandLine group, String word) {
+            List<String> known = visibleCommands(group.getCommandSpec());
+            return "Unknown command '" + word + "'." + suggestion(SpellingSuggestion.of(word, known));
+        }
+
+        private static List<String> visibleCommands(CommandSpec group) {
+            return group.subcommands().entrySet().stream()
+                    .filter(below ->
+                            !below.getValue().getCommandSpec().usageMessage().hidden())
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+
+        private static String unknownOption(CommandSpec command, String word) {
+            String name = word.replaceAll("=.*", "");
+            List<String> known = Stream.of(command.optionsMap(), command.negatedOptionsMap())
+                    .flatMap(options -> options.entrySet().stream())
+                    .filter(option -> !option.getValue().hidden())
+                    .map(Map.Entry::getKey)
+                    .toList();
+            return "Unknown option '" + name + "'." + suggestion(SpellingSuggestion.of(name, known));
+        }
+
+        /**
+         * Reports an unexpected argument. A group that takes an argument itself may have taken a mistyped subcommand for
+         * it.
+         */
+        private static String unexpectedArgument(CommandSpec command, String word) {
+            if (command.subcommands().isEmpty()) {
+                String taken = command.positionalParameters().stream()
+                        .map(ArgSpec::paramLabel)
+                        .collect(Collectors.joining(" "));
+                return "Unexpected argument '" + word + "': '" + command.qualifiedName() + "' takes "
+                        + (taken.isEmpty() ? "none" : "only " + taken) + ".";
+            }
+            Optional<String> mistaken = command.positionalParameters().stream()
+                    .map(PositionalParamSpec::getValue)
+                    .filter(Objects::nonNull)
+                    .map(Object::toString)
+                    .filter(value -> SpellingSuggestion.of(value, visibleCommands(command))
+                            .isPresent())
+                    .findFirst();
+            return unknownCommand(command.commandLine(), mistaken.orElse(word));
+        }
+
+        private static String suggestion(Optional<String> near) {
+            return near.map(word -> " Did you mean '" + word + "'?").orElse("");
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.coordinator.cli;
 
+import dev.coordinator.cli.Coordctl.ParseErrorMessages;
 import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.command.ParseErrorMessages;
 import dev.coordinator.cli.command.UsageException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

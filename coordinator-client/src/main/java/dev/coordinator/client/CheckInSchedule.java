@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import java.time.Duration;
 
 /** Schedule of a membership: when the next request is due, and until when the latest may get its response. */

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.v1.CheckInResponse;
 
 /** Connection to one node. Used on the event loop only. */

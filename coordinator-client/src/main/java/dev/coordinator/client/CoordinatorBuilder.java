@@ -1,9 +1,11 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.Coordinator.ClientEventLoop;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.SimulatedClient;
-import dev.coordinator.client.internal.Surroundings;
+import dev.coordinator.client.internal.SimulatedClient.Surroundings;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;

@@ -1,6 +1,11 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.Connection.ResponseHandler;
+import dev.coordinator.client.ConnectionManager.OutageLog;
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.MembershipRequest.InstanceRun;
+import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.v1.CheckInResponse;
 import java.io.UncheckedIOException;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,6 +44,49 @@ interface LeaseClock {
                     uptime,
                     e.toString());
             return SuspendAwareClock.byWallClock(monotonic);
+        }
+    }
+
+    /**
+     * Reading of the {@link LeaseClock} with its error bounds: the true time lies between them.
+     *
+     * <p>Durations count from the earliest bound, and deadlines are compared with the latest. So an imprecise clock can
+     * only make a lease shorter.
+     */
+    record LeaseTime(long earliestNanos, long latestNanos) {
+
+        public LeaseTime {
+            if (latestNanos < earliestNanos) {
+                throw new IllegalArgumentException("a reading that ends before it begins");
+            }
+        }
+
+        ClockDeadline after(Duration duration) {
+            long nanos = earliestNanos + duration.toNanos();
+            return nanos < earliestNanos ? ClockDeadline.NEVER : new ClockDeadline(nanos);
+        }
+
+        boolean isPast(ClockDeadline clockDeadline) {
+            return latestNanos >= clockDeadline.nanos();
+        }
+
+        /** Returns the time that is certainly left, at least zero. */
+        Duration remainingUntil(ClockDeadline clockDeadline) {
+            return Duration.ofNanos(Math.max(0, clockDeadline.nanos() - latestNanos));
+        }
+    }
+
+    /** Point in time of the {@link LeaseClock}. It is exclusive: a lease has ended at its deadline. */
+    record ClockDeadline(long nanos) {
+
+        static final ClockDeadline NEVER = new ClockDeadline(Long.MAX_VALUE);
+
+        ClockDeadline orEarlier(ClockDeadline other) {
+            return nanos <= other.nanos ? this : other;
+        }
+
+        ClockDeadline orLater(ClockDeadline other) {
+            return nanos >= other.nanos ? this : other;
         }
     }
 }

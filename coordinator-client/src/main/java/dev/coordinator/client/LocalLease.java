@@ -1,5 +1,8 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
+
 /**
  * Lease as the client knows it. It decides whether the instance is primary.
  *

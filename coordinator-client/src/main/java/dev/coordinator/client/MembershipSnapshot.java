@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.v1.CheckInResponse;
 import java.util.Optional;
 

@@ -1,13 +1,18 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Held;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.LocalLease.NotHeld;
 import dev.coordinator.client.LocalLease.Stopped;
 import dev.coordinator.client.LocalLease.Stopping;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipSnapshot.SignedToken;
 import dev.coordinator.client.MembershipStateMachine.InFlightRequests.Attempt;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.Role;
+import dev.coordinator.v1.RoleReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -468,5 +473,93 @@ final class MembershipStateMachine {
          * @param version of the reported state
          */
         record Attempt(long seq, LeaseTime startedAt, LeaseReport leaseReport, long handle, long version) {}
+    }
+
+    /**
+     * Action that the {@link MembershipStateMachine} requests. The actions are to be done in order, after the new state has been
+     * published.
+     */
+    sealed interface Effect {
+
+        /** Sends a request over the current connection. */
+        record Send(MembershipRequest message) implements Effect {}
+
+        /**
+         * Switches to another endpoint, because the one that received the latest request can't be relied on.
+         *
+         * @param timedOut true if there was no response in time, false if the node responded that it can't serve the request
+         */
+        record SwitchEndpoint(boolean timedOut) implements Effect {}
+
+        /** Starts the application. */
+        record StartApplication(Epoch epoch) implements Effect {}
+
+        /**
+         * Stops the application, and reports when it has stopped.
+         *
+         * @param number of this stop, to be given back in that report
+         */
+        record StopApplication(Epoch epoch, StandbyReason reason, long number) implements Effect {}
+
+        /** Starts the application again in the same epoch, because the stop was cancelled. */
+        record ResumeApplication(Epoch epoch) implements Effect {}
+
+        /** Notifies the application that another run has replaced this one. */
+        record Superseded(Successor successor) implements Effect {}
+
+        /** The membership has ended; no action follows. */
+        record Ended() implements Effect {}
+    }
+
+    /**
+     * Proof that a run may act for its instance: names dead runs that it supersedes, or shows by a nonce that it is alive
+     * itself.
+     */
+    final class IncarnationProof {
+
+        private List<Long> supersedes;
+        private long nonce;
+        private int challenges;
+        private boolean registered;
+
+        IncarnationProof(List<Long> supersedes) {
+            this.supersedes = supersedes;
+        }
+
+        void responseReceived(CheckInResponse response) {
+            boolean mustProve = response.getReason() == RoleReason.ROLE_REASON_PROVE_INCARNATION;
+            nonce = mustProve ? response.getNonce() : 0;
+            challenges = nonce == 0 ? 0 : challenges + 1;
+            if (!mustProve && isRegisteredRole(response.getRole())) {
+                registered = true;
+                supersedes = List.of();
+            }
+        }
+
+        /** Earlier runs to supersede; sent until the cluster has accepted this run. */
+        List<Long> supersedes() {
+            return supersedes;
+        }
+
+        /** The nonce to return in the next check-in; 0 if there is none. */
+        long nonce() {
+            return nonce;
+        }
+
+        /** How many times in a row the cluster has requested a nonce. */
+        int challenges() {
+            return challenges;
+        }
+
+        boolean isRegistered() {
+            return registered;
+        }
+
+        private static boolean isRegisteredRole(Role role) {
+            return switch (role) {
+                case ROLE_PRIMARY, ROLE_DRAINING, ROLE_STANDBY, ROLE_UNELECTABLE -> true;
+                case ROLE_SUPERSEDED, ROLE_UNSPECIFIED, UNRECOGNIZED -> false;
+            };
+        }
     }
 }

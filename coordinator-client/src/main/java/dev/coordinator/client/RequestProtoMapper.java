@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.MembershipRequest.InstanceRun;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;

@@ -2,7 +2,7 @@ package dev.coordinator.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Status;
-import dev.coordinator.client.internal.Network;
+import dev.coordinator.client.internal.SimulatedClient.Network;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

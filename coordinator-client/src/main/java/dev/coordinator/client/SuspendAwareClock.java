@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.Connection.ResponseHandler;
+import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsTrouble;
 import dev.coordinator.v1.CheckInResponse;

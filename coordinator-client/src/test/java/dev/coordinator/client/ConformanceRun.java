@@ -3,7 +3,10 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Intent;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
+import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;

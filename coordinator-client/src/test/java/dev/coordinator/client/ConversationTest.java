@@ -5,6 +5,7 @@ import static dev.coordinator.client.Scenario.primary;
 import static dev.coordinator.client.Scenario.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.MembershipRequest.LeaseReport;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

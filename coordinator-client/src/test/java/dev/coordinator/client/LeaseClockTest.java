@@ -3,6 +3,8 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.SuspendAwareClock.UptimeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

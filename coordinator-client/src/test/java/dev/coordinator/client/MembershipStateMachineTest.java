@@ -5,6 +5,7 @@ import static dev.coordinator.client.Scenario.primary;
 import static dev.coordinator.client.Scenario.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;

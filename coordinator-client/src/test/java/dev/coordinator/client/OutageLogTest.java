@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;

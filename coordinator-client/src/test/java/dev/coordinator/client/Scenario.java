@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.Role;

@@ -1,5 +1,9 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
+import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.coordinator.test;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
-import dev.coordinator.client.internal.Network.Responses;
+import dev.coordinator.client.internal.SimulatedClient.Network.Responses;
 import dev.coordinator.server.lease.Actor;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeKind;

@@ -2,9 +2,9 @@ package dev.coordinator.test;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.internal.EventLoop;
-import dev.coordinator.client.internal.Network;
 import dev.coordinator.client.internal.SimulatedClient;
-import dev.coordinator.client.internal.Surroundings;
+import dev.coordinator.client.internal.SimulatedClient.Network;
+import dev.coordinator.client.internal.SimulatedClient.Surroundings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.backup;
 
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;

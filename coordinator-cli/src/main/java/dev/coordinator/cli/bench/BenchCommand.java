@@ -4,7 +4,7 @@ import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommandGroup;
+import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;

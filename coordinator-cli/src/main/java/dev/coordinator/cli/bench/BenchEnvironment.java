@@ -8,7 +8,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import io.grpc.StatusRuntimeException;

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.certs;
 
+import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.client.internal.TextFiles;
 import java.io.ByteArrayInputStream;

@@ -2,11 +2,12 @@ package dev.coordinator.cli.certs;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
+import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ErrorDetails;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;

@@ -5,7 +5,7 @@ import dev.coordinator.cli.cluster.ClusterStatus.RemainingVoters;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;

@@ -3,7 +3,7 @@ package dev.coordinator.cli.cluster;
 import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.text.SanitizedText;
 import io.grpc.Context;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
 import java.util.List;
 import java.util.function.BiFunction;

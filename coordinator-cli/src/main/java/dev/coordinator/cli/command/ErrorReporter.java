@@ -1,11 +1,11 @@
 package dev.coordinator.cli.command;
 
 import com.google.common.base.Throwables;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.cli.connection.ErrorDetails;
 import dev.coordinator.cli.connection.ErrorDetails.Violation;
 import dev.coordinator.cli.connection.FailedAttempt;
-import dev.coordinator.cli.connection.OutcomeUnknownException;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Words;

@@ -294,4 +294,79 @@ public final class ClusterClient implements AutoCloseable {
                     .awaitUninterruptibly(MAX_CLOSE.toMillis());
         }
     }
+
+    /** Result of a request to one node: either a response or a failure. */
+    public record CallResult<A>(Optional<A> response, Optional<FailedAttempt> failure) {
+
+        static <A> CallResult<A> succeeded(A response) {
+            return new CallResult<>(Optional.of(response), Optional.empty());
+        }
+
+        static <A> CallResult<A> failed(FailedAttempt failure) {
+            return new CallResult<>(Optional.empty(), Optional.of(failure));
+        }
+
+        /** Description of the failure; empty if there is a response. */
+        public String error() {
+            return failure.map(FailedAttempt::description).orElse("");
+        }
+
+        /** Returns the response, or throws the failure as a {@link StatusRuntimeException}. */
+        public A orThrow() {
+            return response.orElseThrow(() -> failure.orElseThrow().failure());
+        }
+    }
+
+    /** Exception for a request to which no endpoint responded. It was not executed, or changes nothing. */
+    public static final class ClusterUnavailableException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient List<FailedAttempt> attempts;
+
+        public ClusterUnavailableException(List<FailedAttempt> attempts) {
+            super("no node responded");
+            this.attempts = List.copyOf(attempts);
+            this.attempts.forEach(attempt -> addSuppressed(attempt.failure()));
+        }
+
+        /** The last attempt for each endpoint, in the order tried. */
+        public List<FailedAttempt> attempts() {
+            return attempts;
+        }
+
+        /** Whether a follower responded, but the leader was not reached. */
+        public boolean leaderNotReached() {
+            return attempts.stream().anyMatch(FailedAttempt::isNotLeader);
+        }
+
+        /** Whether a node responded that it knows no leader: the cluster has no quorum, or is still electing. */
+        public boolean hasNoLeader() {
+            return attempts.stream().anyMatch(FailedAttempt::hasNoLeader);
+        }
+    }
+
+    /** Exception for a change that was sent but not confirmed. It may have been made, or may still be made. */
+    public static final class OutcomeUnknownException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient FailedAttempt attempt;
+        private final boolean repeatable;
+
+        /** @param repeatable whether the same request may be sent again without a check */
+        OutcomeUnknownException(FailedAttempt attempt, boolean repeatable) {
+            super("the outcome is unknown", attempt.failure());
+            this.attempt = attempt;
+            this.repeatable = repeatable;
+        }
+
+        public FailedAttempt attempt() {
+            return attempt;
+        }
+
+        public boolean isRepeatable() {
+            return repeatable;
+        }
+    }
 }

@@ -2,7 +2,7 @@ package dev.coordinator.cli.doctor;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.doctor.Finding.Severity;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.TextWidth;

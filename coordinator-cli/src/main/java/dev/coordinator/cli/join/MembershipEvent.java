@@ -1,7 +1,7 @@
 package dev.coordinator.cli.join;
 
 import com.google.protobuf.Struct;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;

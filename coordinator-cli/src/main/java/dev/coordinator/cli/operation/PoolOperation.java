@@ -3,10 +3,15 @@ package dev.coordinator.cli.operation;
 import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.DeletePoolRequest;
+import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.Pool;
@@ -16,6 +21,8 @@ import dev.coordinator.v1.ResumeRequest;
 import dev.coordinator.v1.UncordonRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -234,6 +241,66 @@ public abstract class PoolOperation extends CliCommand {
                             .setComment(author.comment())
                             .build(),
                     response -> instance + " is no longer cordoned. " + primary(response.getOutlook()));
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a pool with its instances, settings and history.",
+                "Stop the instances first, because the next check-in creates the pool again. If the pool has a primary,",
+                "no lease is granted under this name until the primary's lease has ended.",
+            },
+            footer = {
+                "",
+                "  coordctl pool delete orders",
+            })
+    public static final class PoolDeleteCommand extends PoolOperation {
+
+        @Option(names = "--yes", description = "Do not ask for confirmation.")
+        private boolean yes;
+
+        @Override
+        public Integer call() {
+            DeletePoolResponse response;
+            try (ClusterClient cluster = context.clusterClient()) {
+                if (!yes && !context.confirm(warning(PoolQueries.fetch(cluster, pool)), pool)) {
+                    return ExitStatus.FAILED.code();
+                }
+                response = cluster.writeOnce(
+                        PoolOperationsServiceGrpc.getDeletePoolMethod(),
+                        DeletePoolRequest.newBuilder()
+                                .setPool(pool)
+                                .setRequestedBy(author.requestedBy(context))
+                                .setComment(author.comment())
+                                .build());
+            }
+            Outlook outlook = response.getOutlook();
+            context.printResult(
+                    response,
+                    pool + " is deleted."
+                            + (outlook.hasWithinMs()
+                                    ? " No lease is granted under this name for "
+                                            + HumanDuration.roughAtMost(outlook.getWithinMs())
+                                            + ", because the last primary may still use its lease."
+                                    : ""));
+            return 0;
+        }
+
+        private List<String> warning(Pool doomed) {
+            List<String> lines = new ArrayList<>();
+            lines.add("This deletes " + pool + " with "
+                    + Words.count(Integer.toUnsignedLong(doomed.getInstances()), "instance") + " (" + doomed.getLive()
+                    + " live), its settings and its history.");
+            if (doomed.hasPrimary()) {
+                lines.add(doomed.getPrimary().getInstanceId()
+                        + " is the primary and is asked to stop. No lease is granted under this name for "
+                        + HumanDuration.roughAtMost(doomed.getLeaseRemainingMs()) + ", until its lease has ended.");
+            }
+            if (doomed.getLive() > 0) {
+                lines.add("Stop its instances first: the next check-in creates the pool again, with default settings.");
+            }
+            return lines;
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.HumanDuration;

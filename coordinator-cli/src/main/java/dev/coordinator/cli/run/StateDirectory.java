@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import dev.coordinator.client.Incarnation;
 import java.io.IOException;
 import java.nio.ByteBuffer;

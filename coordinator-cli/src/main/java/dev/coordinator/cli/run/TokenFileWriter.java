@@ -2,6 +2,7 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

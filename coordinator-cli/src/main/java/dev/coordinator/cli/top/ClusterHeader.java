@@ -9,6 +9,7 @@ import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.v1.StatusResponse;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

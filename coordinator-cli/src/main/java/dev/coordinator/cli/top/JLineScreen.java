@@ -2,6 +2,7 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

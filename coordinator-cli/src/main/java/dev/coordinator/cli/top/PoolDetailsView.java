@@ -8,6 +8,7 @@ import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;

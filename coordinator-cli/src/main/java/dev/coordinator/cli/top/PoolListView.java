@@ -7,6 +7,7 @@ import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.text.Words;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.v1.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.cli.top.ScreenRenderer.Frame;
 import dev.coordinator.cli.top.ViewState.KeyBindings;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.coordinator.cli.watch;
 
 import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ErrorDetails;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;

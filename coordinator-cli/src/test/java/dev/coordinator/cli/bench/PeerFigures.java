@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
+import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
+import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.testing.FreePorts;

@@ -5,10 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
+import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetMetricsRequest;

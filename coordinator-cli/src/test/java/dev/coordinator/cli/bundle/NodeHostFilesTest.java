@@ -3,6 +3,7 @@ package dev.coordinator.cli.bundle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.bundle.BundleCommand.NodeHostFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,6 +9,8 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import dev.coordinator.cli.FakeNode;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;

@@ -9,6 +9,7 @@ import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;

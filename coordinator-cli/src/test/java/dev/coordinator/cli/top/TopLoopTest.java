@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import java.time.Duration;

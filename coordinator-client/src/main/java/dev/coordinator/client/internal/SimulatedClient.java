@@ -4,7 +4,10 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Entrance to clients in simulated surroundings, which the public classes don't offer to applications. */
@@ -27,5 +30,52 @@ public final class SimulatedClient {
     /** Called by the builder when its class is loaded, because its constructor isn't public. */
     public static void setFactory(Function<Surroundings, Coordinator> newFactory) {
         factory = newFactory;
+    }
+
+    /**
+     * Surroundings of a simulated client.
+     *
+     * @param clock in nanoseconds since any moment; throws {@link java.io.UncheckedIOException} if the client must not rely
+     *     on a lease any more
+     * @param callbacks calls the application's listeners
+     * @param taskThreads creates the threads that run tasks of the primary
+     * @param seed of the random numbers that spread the requests of many clients
+     */
+    public record Surroundings(
+            LongSupplier clock,
+            EventLoop eventLoop,
+            Executor callbacks,
+            ThreadFactory taskThreads,
+            Network network,
+            long seed) {}
+
+    /** Network between a client and simulated nodes. Carries the encoded messages of the gRPC API. */
+    public interface Network {
+
+        /**
+         * Opens a call.
+         *
+         * @param method full name, such as {@code coordinator.v1.LeaseService/Session}
+         * @param responses receives what the node sends, after this method has returned
+         */
+        Call open(String method, Responses responses);
+
+        /** Call as the client sees it. */
+        interface Call {
+
+            void send(byte[] request);
+
+            /** Ends the call. No response arrives after that. */
+            void cancel();
+        }
+
+        /** Receiver of the responses to a call. */
+        interface Responses {
+
+            void received(byte[] response);
+
+            /** The node has ended the call with this status, an encoded {@code google.rpc.Status}. */
+            void ended(byte[] status);
+        }
     }
 }

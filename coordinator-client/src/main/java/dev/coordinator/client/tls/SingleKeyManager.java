@@ -1,5 +1,6 @@
 package dev.coordinator.client.tls;
 
+import dev.coordinator.client.tls.PemFileContents.PemCertificates;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

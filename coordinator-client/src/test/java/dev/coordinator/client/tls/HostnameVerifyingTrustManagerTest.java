@@ -3,6 +3,7 @@ package dev.coordinator.client.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.client.tls.PemFileContents.PemCertificates;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
