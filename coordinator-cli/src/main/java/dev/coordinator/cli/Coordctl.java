@@ -106,7 +106,7 @@ public final class Coordctl {
                     .setErr(environment.err())
                     .setUsageHelpWidth(USAGE_WIDTH)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(
-                            environment.screen().colours() ? Ansi.ON : Ansi.OFF))
+                            environment.layout().colours() ? Ansi.ON : Ansi.OFF))
                     .setExecutionExceptionHandler((failure, command, parsed) ->
                             errorReporter.report(failure).code())
                     .setParameterExceptionHandler(onParameterError);

@@ -2,7 +2,7 @@ package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -50,7 +50,7 @@ final class ProcessEnvironment {
         return new Environment(
                 writer(new CheckedOutput()),
                 writer(new FileOutputStream(FileDescriptor.err)),
-                screen(),
+                layout(),
                 System.getenv(),
                 Path.of("/"),
                 home(),
@@ -133,9 +133,9 @@ final class ProcessEnvironment {
         }
     }
 
-    private static Screen screen() {
+    private static TextLayout layout() {
         int columns = Integer.getInteger(COLUMNS, 0);
-        return columns < MIN_COLUMNS ? Screen.NONE : Screen.terminal(columns, System.getenv());
+        return columns < MIN_COLUMNS ? TextLayout.NONE : TextLayout.terminal(columns, System.getenv());
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class CliRunner {
     private final Map<String, String> environment = new HashMap<>();
     private volatile StringWriter out = new StringWriter();
     private volatile StringWriter err = new StringWriter();
-    private Screen screen = Screen.NONE;
+    private TextLayout layout = TextLayout.NONE;
     private Path root = Path.of("/nonexistent");
     private Path home = root;
     private Runnable interrupt = () -> {};
@@ -51,7 +51,7 @@ public final class CliRunner {
     }
 
     CliRunner withTerminal(int columns, boolean colours) {
-        screen = new Screen(OptionalInt.of(columns), colours);
+        layout = new TextLayout(OptionalInt.of(columns), colours);
         return this;
     }
 
@@ -78,15 +78,15 @@ public final class CliRunner {
     public Result run(String... arguments) {
         out = new StringWriter();
         err = new StringWriter();
-        int status = new Coordctl(surroundings()).run(arguments);
+        int status = new Coordctl(newEnvironment()).run(arguments);
         return new Result(List.of(arguments), status, out.toString(), err.toString());
     }
 
-    private Environment surroundings() {
+    private Environment newEnvironment() {
         return new Environment(
                 new PrintWriter(out),
                 new PrintWriter(err),
-                screen,
+                layout,
                 environment,
                 root,
                 home,
@@ -99,7 +99,7 @@ public final class CliRunner {
 
     /** The command with this name; the whole of coordctl for the empty name. */
     static CommandLine command(String name) {
-        CommandLine command = new Coordctl(new CliRunner().surroundings()).fullCommandLine();
+        CommandLine command = new Coordctl(new CliRunner().newEnvironment()).fullCommandLine();
         for (String word : words(name)) {
             command = Optional.ofNullable(command.getSubcommands().get(word)).orElseThrow();
         }

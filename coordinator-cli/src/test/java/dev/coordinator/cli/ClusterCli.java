@@ -130,25 +130,25 @@ final class ClusterCli {
     }
 
     private Result type(List<Typed> turns, int columns, String... arguments) throws IOException, InterruptedException {
-        Path screen = Files.createTempFile(cluster.file(""), "screen", ".txt");
+        Path layout = Files.createTempFile(cluster.file(""), "screen", ".txt");
         Process process = cluster.started(ClusterFixture.surrounded(
                         Map.of("COORDCTL_ENDPOINTS", endpoints, "TERM", "xterm"), onTerminal(columns, arguments))
                 .redirectErrorStream(true)
-                .redirectOutput(screen.toFile()));
+                .redirectOutput(layout.toFile()));
         try (Writer keys = process.outputWriter()) {
             int seen = 0;
             for (Typed turn : turns) {
                 int from = seen;
                 await("'" + turn.after() + "' on the terminal")
                         .atMost(ClusterFixture.PATIENCE)
-                        .until(() -> Files.readString(screen).indexOf(turn.after(), from) >= 0);
-                seen = Files.readString(screen).length();
+                        .until(() -> Files.readString(layout).indexOf(turn.after(), from) >= 0);
+                seen = Files.readString(layout).length();
                 keys.write(turn.keys());
                 keys.flush();
             }
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
-        return new Result(process.exitValue(), Files.readString(screen), "");
+        return new Result(process.exitValue(), Files.readString(layout), "");
     }
 
     private static String[] onTerminal(int columns, String... arguments) {

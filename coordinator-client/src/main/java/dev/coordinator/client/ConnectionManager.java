@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
  * time limit, don't use it.
  */
-final class ConnectionManager implements Connection.Listener {
+final class ConnectionManager implements CheckInConnection.ConnectionListener {
 
     private static final Duration FIRST_STREAM_RETRY = Duration.ofSeconds(5);
     private static final Duration MAX_STREAM_RETRY = Duration.ofMinutes(5);
@@ -41,12 +41,12 @@ final class ConnectionManager implements Connection.Listener {
     private final List<Endpoint> endpoints;
     private final Function<Endpoint, ManagedChannel> channelFactory;
     private final EventLoop eventLoop;
-    private final Listener listener;
+    private final MembershipCallbacks listener;
     private final Set<Endpoint> streamsUnsupported = new HashSet<>();
     private final Set<String> loggedTlsErrors = new HashSet<>();
     private final OutageLog outages;
-    private Optional<Connection> current = Optional.empty();
-    private Optional<Connection> previous = Optional.empty();
+    private Optional<CheckInConnection> current = Optional.empty();
+    private Optional<CheckInConnection> previous = Optional.empty();
     private int position;
     private int failedAttempts;
     private Duration streamRetry = FIRST_STREAM_RETRY;
@@ -60,7 +60,7 @@ final class ConnectionManager implements Connection.Listener {
             Random random,
             Function<Endpoint, ManagedChannel> channelFactory,
             EventLoop eventLoop,
-            Listener listener) {
+            MembershipCallbacks listener) {
         List<Endpoint> shuffled = new ArrayList<>(endpoints);
         Collections.shuffle(shuffled, random);
         this.endpoints = List.copyOf(shuffled);
@@ -71,7 +71,7 @@ final class ConnectionManager implements Connection.Listener {
     }
 
     /** Listener for events that concern memberships, called on the event loop. */
-    interface Listener {
+    interface MembershipCallbacks {
 
         void nudgeReceived(String pool, String instanceId);
 
@@ -79,8 +79,8 @@ final class ConnectionManager implements Connection.Listener {
         void connectionReplaced();
     }
 
-    Connection current() {
-        Connection connection = current.orElseGet(this::open);
+    CheckInConnection current() {
+        CheckInConnection connection = current.orElseGet(this::open);
         current = Optional.of(connection);
         return connection;
     }
@@ -90,7 +90,7 @@ final class ConnectionManager implements Connection.Listener {
      *
      * @param silent whether there was no response
      */
-    void reportUnresponsive(Connection connection, boolean silent) {
+    void reportUnresponsive(CheckInConnection connection, boolean silent) {
         if (isCurrent(connection)) {
             if (silent && !currentHasResponded) {
                 outages.noResponse(endpoint(), "no response in time");
@@ -111,13 +111,13 @@ final class ConnectionManager implements Connection.Listener {
 
     void close() {
         closed = true;
-        current.ifPresent(Connection::close);
+        current.ifPresent(CheckInConnection::close);
         closePrevious();
         current = Optional.empty();
     }
 
     @Override
-    public void responseReceived(Connection connection) {
+    public void responseReceived(CheckInConnection connection) {
         outages.responseReceived();
         if (isCurrent(connection)) {
             currentHasResponded = true;
@@ -129,11 +129,12 @@ final class ConnectionManager implements Connection.Listener {
     }
 
     @Override
-    public void connectionFailed(Connection connection, Connection.FailureKind failureKind, String reason) {
+    public void connectionFailed(
+            CheckInConnection connection, CheckInConnection.FailureKind failureKind, String reason) {
         if (!isCurrent(connection)) {
             return;
         }
-        if (failureKind != Connection.FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
+        if (failureKind != CheckInConnection.FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
             outages.noResponse(endpoint(), reason);
         }
         switch (failureKind) {
@@ -149,8 +150,8 @@ final class ConnectionManager implements Connection.Listener {
 
     /** Logs a TLS failure. Only an operator can fix it, so each kind is logged once until a response arrives. */
     @Override
-    public void tlsFailed(String trouble) {
-        String problem = endpoint() + ": " + trouble;
+    public void tlsFailed(String reason) {
+        String problem = endpoint() + ": " + reason;
         if (loggedTlsErrors.add(problem)) {
             LOG.log(Level.WARNING, "no connection to coordinator={0}", problem);
         }
@@ -161,7 +162,7 @@ final class ConnectionManager implements Connection.Listener {
         listener.nudgeReceived(pool, instanceId);
     }
 
-    private boolean isCurrent(Connection connection) {
+    private boolean isCurrent(CheckInConnection connection) {
         return current.filter(connection::equals).isPresent();
     }
 
@@ -175,11 +176,11 @@ final class ConnectionManager implements Connection.Listener {
     }
 
     private void closePrevious() {
-        previous.ifPresent(Connection::close);
+        previous.ifPresent(CheckInConnection::close);
         previous = Optional.empty();
     }
 
-    private Connection open() {
+    private CheckInConnection open() {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
@@ -193,8 +194,8 @@ final class ConnectionManager implements Connection.Listener {
                 : new StreamConnection(channelFactory.apply(endpoint()), eventLoop, this);
     }
 
-    private Connection openUnary(Duration untilStreams) {
-        Connection connection = new UnaryConnection(channelFactory.apply(endpoint()), eventLoop, this);
+    private CheckInConnection openUnary(Duration untilStreams) {
+        CheckInConnection connection = new UnaryConnection(channelFactory.apply(endpoint()), eventLoop, this);
         Future<?> unused = eventLoop.schedule(untilStreams, () -> {
             streamsUnsupported.clear();
             if (isCurrent(connection)) {

@@ -47,7 +47,7 @@ public final class Coordinator implements AutoCloseable {
         public void onStandby(StandbyReason reason) {}
     };
 
-    private final Map<String, DefaultMembership> defaultMemberships = new ConcurrentHashMap<>();
+    private final Map<String, DefaultMembership> memberships = new ConcurrentHashMap<>();
     private final EventLoop eventLoop;
     private final ConnectionManager connectionManager;
     private final ExecutorService callbackThreads = newCallbackThreads();
@@ -56,7 +56,7 @@ public final class Coordinator implements AutoCloseable {
 
     Coordinator(CoordinatorBuilder settings, EventLoop eventLoop, Random random) {
         this.eventLoop = eventLoop;
-        this.connectionManager = settings.connectionManager(eventLoop, random, new ConnectionListener());
+        this.connectionManager = settings.connectionManager(eventLoop, random, new MembershipDispatcher());
         Executor callbacks = settings.callbacks().orElse(callbackThreads);
         this.clientContext = new DefaultMembership.ClientContext(
                 settings.clock(),
@@ -141,19 +141,19 @@ public final class Coordinator implements AutoCloseable {
     public Membership join(Member member, Incarnation run, PrimaryListener listener) {
         InstanceRun instanceRun = new InstanceRun(member.pool(), member.instanceId(), run.number());
         ReportedState reportedState = new ReportedState(member, Optional.empty());
-        DefaultMembership defaultMembership =
+        DefaultMembership membership =
                 new DefaultMembership(instanceRun, run.supersedes(), reportedState, listener, clientContext);
-        synchronized (defaultMemberships) {
-            if (closed || defaultMemberships.size() == MAX_MEMBERSHIPS) {
+        synchronized (memberships) {
+            if (closed || memberships.size() == MAX_MEMBERSHIPS) {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            if (defaultMemberships.putIfAbsent(key(member.pool(), member.instanceId()), defaultMembership) != null) {
+            if (memberships.putIfAbsent(key(member.pool(), member.instanceId()), membership) != null) {
                 throw new IllegalArgumentException("this client has already joined as " + instanceRun);
             }
         }
-        defaultMembership.start();
-        return defaultMembership;
+        membership.start();
+        return membership;
     }
 
     /**
@@ -162,10 +162,10 @@ public final class Coordinator implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (defaultMemberships) {
+        synchronized (memberships) {
             closed = true;
         }
-        List<DefaultMembership> open = List.copyOf(defaultMemberships.values());
+        List<DefaultMembership> open = List.copyOf(memberships.values());
         open.forEach(DefaultMembership::beginLeave);
         boolean fromInside = open.stream().anyMatch(DefaultMembership::isCallbackThread);
         if (fromInside) {
@@ -184,12 +184,9 @@ public final class Coordinator implements AutoCloseable {
         callbackThreads.shutdown();
     }
 
-    private void forget(DefaultMembership defaultMembership) {
-        defaultMemberships.remove(
-                key(
-                        defaultMembership.identity().pool(),
-                        defaultMembership.identity().instanceId()),
-                defaultMembership);
+    private void forget(DefaultMembership membership) {
+        memberships.remove(
+                key(membership.instanceRun().pool(), membership.instanceRun().instanceId()), membership);
     }
 
     /** Names contain no spaces, so the key is unambiguous. */
@@ -205,22 +202,20 @@ public final class Coordinator implements AutoCloseable {
         });
     }
 
-    private final class ConnectionListener implements ConnectionManager.Listener {
+    private final class MembershipDispatcher implements ConnectionManager.MembershipCallbacks {
 
         @Override
         public void nudgeReceived(String pool, String instanceId) {
-            DefaultMembership defaultMembership = defaultMemberships.get(key(pool, instanceId));
-            if (defaultMembership != null) {
-                defaultMembership.handleNudge();
+            DefaultMembership membership = memberships.get(key(pool, instanceId));
+            if (membership != null) {
+                membership.handleNudge();
             }
         }
 
         @Override
         public void connectionReplaced() {
             // Queued, not called directly: a membership may be in the middle of sending a request.
-            defaultMemberships
-                    .values()
-                    .forEach(defaultMembership -> eventLoop.execute(defaultMembership::handleReconnect));
+            memberships.values().forEach(membership -> eventLoop.execute(membership::handleReconnect));
         }
     }
 

@@ -5,7 +5,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.SimulatedClient;
-import dev.coordinator.client.internal.SimulatedClient.Surroundings;
+import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
@@ -30,12 +30,12 @@ public final class CoordinatorBuilder {
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
     private Optional<ClientToken> token = Optional.empty();
     private Optional<LeaseClock> clock = Optional.empty();
-    private Optional<Surroundings> simulated = Optional.empty();
+    private Optional<SimulationContext> simulated = Optional.empty();
 
     // For the test kit, which can't call this constructor.
     static {
         SimulatedClient.setFactory(
-                surroundings -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).in(surroundings));
+                simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation));
     }
 
     CoordinatorBuilder(List<Endpoint> endpoints) {
@@ -104,17 +104,18 @@ public final class CoordinatorBuilder {
         return new Coordinator(this, new ClientEventLoop(), new SecureRandom());
     }
 
-    private Coordinator in(Surroundings surroundings) {
-        simulated = Optional.of(surroundings);
+    private Coordinator connectSimulated(SimulationContext simulation) {
+        simulated = Optional.of(simulation);
         clock(() -> {
-            long nanos = surroundings.clock().getAsLong();
+            long nanos = simulation.clock().getAsLong();
             return new LeaseTime(nanos, nanos);
         });
-        callbacks = Optional.of(surroundings.callbacks());
-        return new Coordinator(this, surroundings.eventLoop(), new Random(surroundings.seed()));
+        callbacks = Optional.of(simulation.callbacks());
+        return new Coordinator(this, simulation.eventLoop(), new Random(simulation.seed()));
     }
 
-    ConnectionManager connectionManager(EventLoop eventLoop, Random random, ConnectionManager.Listener listener) {
+    ConnectionManager connectionManager(
+            EventLoop eventLoop, Random random, ConnectionManager.MembershipCallbacks listener) {
         return new ConnectionManager(endpoints, random, channelFactory(), eventLoop, listener);
     }
 
@@ -129,7 +130,7 @@ public final class CoordinatorBuilder {
     }
 
     ThreadFactory taskThreads() {
-        return simulated.map(Surroundings::taskThreads).orElse(Thread::new);
+        return simulated.map(SimulationContext::taskThreads).orElse(Thread::new);
     }
 
     BackoffPolicy backoffPolicy(Random random) {
@@ -148,9 +149,9 @@ public final class CoordinatorBuilder {
         return callbacks;
     }
 
-    private static Duration requireInRange(String name, Duration value, Duration least) {
-        if (value.compareTo(least) < 0 || value.compareTo(Duration.ofHours(1)) > 0) {
-            throw new IllegalArgumentException(name + " must be from " + least + " to PT1H, was " + value);
+    private static Duration requireInRange(String name, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException(name + " must be from " + min + " to PT1H, was " + value);
         }
         return value;
     }

@@ -1,6 +1,6 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.Connection.ResponseHandler;
+import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
@@ -42,7 +42,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
     private final InstanceRun instanceRun;
-    private final MembershipStateMachine membershipStateMachine;
+    private final MembershipStateMachine stateMachine;
     private final LeaseClock clock;
     private final EventLoop eventLoop;
     private final ConnectionManager connectionManager;
@@ -53,12 +53,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
 
-    private volatile MembershipSnapshot membershipSnapshot = MembershipSnapshot.INITIAL;
+    private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
     /** Kinds of rejections that were logged since the last response. */
     private final Set<String> loggedRejections = new HashSet<>();
 
-    private Optional<Connection> latestConnection = Optional.empty();
+    private Optional<CheckInConnection> latestConnection = Optional.empty();
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
 
@@ -67,17 +67,17 @@ final class DefaultMembership implements Membership, ResponseHandler {
             List<Long> supersedes,
             ReportedState reportedState,
             PrimaryListener listener,
-            ClientContext around) {
+            ClientContext context) {
         this.instanceRun = instanceRun;
         this.reportedState = reportedState;
-        this.membershipStateMachine = new MembershipStateMachine(reportedState, supersedes, around.backoffPolicy());
-        this.clock = around.clock();
-        this.eventLoop = around.eventLoop();
-        this.connectionManager = around.connectionManager();
-        this.taskThreads = around.taskThreads();
-        this.closeTimeout = around.closeTimeout();
-        this.onEnded = around.onEnded();
-        this.listenerNotifier = new ListenerNotifier(listener, around.callbacks(), this::canStart, call -> {
+        this.stateMachine = new MembershipStateMachine(reportedState, supersedes, context.backoffPolicy());
+        this.clock = context.clock();
+        this.eventLoop = context.eventLoop();
+        this.connectionManager = context.connectionManager();
+        this.taskThreads = context.taskThreads();
+        this.closeTimeout = context.closeTimeout();
+        this.onEnded = context.onEnded();
+        this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
     }
@@ -93,7 +93,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             Duration closeTimeout,
             Consumer<DefaultMembership> onEnded) {}
 
-    InstanceRun identity() {
+    InstanceRun instanceRun() {
         return instanceRun;
     }
 
@@ -102,16 +102,16 @@ final class DefaultMembership implements Membership, ResponseHandler {
     }
 
     void start() {
-        eventLoop.execute(() -> apply(membershipStateMachine::start));
+        eventLoop.execute(() -> apply(stateMachine::start));
     }
 
     /** Called on the event loop, like all methods up to {@link #onFailure}. */
     void handleNudge() {
-        apply(membershipStateMachine::handleNudge);
+        apply(stateMachine::handleNudge);
     }
 
     void handleReconnect() {
-        apply(membershipStateMachine::handleReconnect);
+        apply(stateMachine::handleReconnect);
     }
 
     @Override
@@ -121,12 +121,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
             loggedRejections.clear();
             LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
         }
-        apply(now -> membershipStateMachine.handleResponse(now, seq, response));
+        apply(now -> stateMachine.handleResponse(now, seq, response));
     }
 
     @Override
     public void onLeft(long seq) {
-        apply(now -> membershipStateMachine.leaveConfirmed(seq));
+        apply(now -> stateMachine.leaveConfirmed(seq));
     }
 
     @Override
@@ -134,7 +134,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         LOG.log(Level.DEBUG, "{0} seq={1} {2}", instanceRun, seq, requestFailure);
         if (requestFailure instanceof RequestFailure.RetryLater) {
             connectionManager.checkInPostponed(requestFailure.message());
-        } else if (requestFailure instanceof RequestFailure.Rejected
+        } else if (requestFailure instanceof RequestFailure.PermanentRejection
                 && !isLeaving // A cluster that hasn't received a check-in yet doesn't know the instance.
                 && loggedRejections.add(OutageLog.withoutNumbers(requestFailure.message()))) {
             LOG.log(
@@ -145,7 +145,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     instanceRun,
                     requestFailure.message());
         }
-        apply(now -> membershipStateMachine.handleFailure(now, seq, requestFailure));
+        apply(now -> stateMachine.handleFailure(now, seq, requestFailure));
     }
 
     @Override
@@ -163,12 +163,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
         if (resource.isEmpty()) {
             throw new IllegalArgumentException("the name of the resource must not be empty");
         }
-        updateReportedState(said -> said.withAudience(resource));
+        updateReportedState(state -> state.withAudience(resource));
     }
 
     @Override
     public Optional<String> signedFencingToken() {
-        return lease().flatMap(lease -> membershipSnapshot.signedToken().forEpoch(lease.epoch()));
+        return lease().flatMap(lease -> snapshot.signedToken().forEpoch(lease.epoch()));
     }
 
     /**
@@ -176,7 +176,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
      */
     @Override
     public Optional<Lease> lease() {
-        MembershipSnapshot seen = membershipSnapshot;
+        MembershipSnapshot seen = snapshot;
         if (seen.held().isEmpty()) {
             return Optional.empty();
         }
@@ -190,12 +190,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public Optional<KnownPrimary> primary() {
-        return membershipSnapshot.status().primary();
+        return snapshot.status().primary();
     }
 
     @Override
     public MemberStatus status() {
-        MemberStatus status = membershipSnapshot.status();
+        MemberStatus status = snapshot.status();
         boolean claims = status.role() == MemberRole.PRIMARY || status.role() == MemberRole.DRAINING;
         return claims && !isPrimary() ? status.withRole(MemberRole.STANDBY) : status;
     }
@@ -212,26 +212,25 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public boolean isSeated() {
-        return membershipSnapshot.registered();
+        return snapshot.registered();
     }
 
     @Override
     public Registration whilePrimary(PrimaryTask task) {
-        PrimaryTaskRunner work = new PrimaryTaskRunner(task, taskThreads, this::canStart, taskRunners::remove);
-        taskRunners.add(work);
-        eventLoop.execute(
-                () -> membershipSnapshot.held().map(LocalLease.Held::epoch).ifPresent(work::start));
-        return work;
+        PrimaryTaskRunner runner = new PrimaryTaskRunner(task, taskThreads, this::canStart, taskRunners::remove);
+        taskRunners.add(runner);
+        eventLoop.execute(() -> snapshot.held().map(LocalLease.HeldLease::epoch).ifPresent(runner::start));
+        return runner;
     }
 
     @Override
     public void unelectable(String reason) {
-        updateReportedState(said -> said.withUnelectableReason(Optional.of(reason)));
+        updateReportedState(state -> state.withUnelectableReason(Optional.of(reason)));
     }
 
     @Override
     public void electable() {
-        updateReportedState(said -> said.withUnelectableReason(Optional.empty()));
+        updateReportedState(state -> state.withUnelectableReason(Optional.empty()));
     }
 
     @Override
@@ -240,12 +239,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
             throw new IllegalArgumentException(
                     "the pool and the instance id of a membership can't be changed: " + instanceRun);
         }
-        updateReportedState(said -> said.withMember(member));
+        updateReportedState(state -> state.withMember(member));
     }
 
     @Override
     public void release() {
-        eventLoop.execute(() -> apply(membershipStateMachine::release));
+        eventLoop.execute(() -> apply(stateMachine::release));
     }
 
     @Override
@@ -263,9 +262,9 @@ final class DefaultMembership implements Membership, ResponseHandler {
                 return;
             }
             isLeaving = true;
-            Future<?> unused = eventLoop.schedule(
-                    closeTimeout, () -> apply(now -> membershipStateMachine.abandon(StandbyReason.CLOSED)));
-            apply(membershipStateMachine::leave);
+            Future<?> unused =
+                    eventLoop.schedule(closeTimeout, () -> apply(now -> stateMachine.abandon(StandbyReason.CLOSED)));
+            apply(stateMachine::leave);
         });
     }
 
@@ -287,12 +286,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private synchronized void updateReportedState(Function<ReportedState, ReportedState> change) {
         ReportedState changed = change.apply(reportedState);
         reportedState = changed;
-        eventLoop.execute(() -> apply(now -> membershipStateMachine.updateReportedState(now, changed)));
+        eventLoop.execute(() -> apply(now -> stateMachine.updateReportedState(now, changed)));
     }
 
     private boolean canStart(Epoch epoch) {
         try {
-            return membershipSnapshot.canStart(epoch, clock.read());
+            return snapshot.canStart(epoch, clock.read());
         } catch (UncheckedIOException e) {
             return false;
         }
@@ -305,7 +304,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         try {
             LeaseTime now = clock.read();
             List<Effect> effects = input.apply(now);
-            membershipSnapshot = membershipStateMachine.snapshot();
+            snapshot = stateMachine.snapshot();
             effects.forEach(this::perform);
             scheduleWake(now);
         } catch (RuntimeException | Error e) {
@@ -316,15 +315,15 @@ final class DefaultMembership implements Membership, ResponseHandler {
     /** After an internal error the client gives up the lease, because its state can't be relied on. */
     private void fail(Throwable e) {
         LOG.log(Level.ERROR, instanceRun + " internal error of the client, this membership has ended", e);
-        membershipSnapshot = MembershipSnapshot.INITIAL;
-        membershipStateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
-        membershipSnapshot = membershipStateMachine.snapshot();
+        snapshot = MembershipSnapshot.INITIAL;
+        stateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
+        snapshot = stateMachine.snapshot();
     }
 
     /** Notifies the application before it writes to the log, which may be slow. */
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            Connection connection = connectionManager.current();
+            CheckInConnection connection = connectionManager.current();
             latestConnection = Optional.of(connection);
             connection.send(instanceRun, send.message(), this);
         } else if (effect instanceof Effect.SwitchEndpoint switchEndpoint) {
@@ -332,7 +331,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     connection -> connectionManager.reportUnresponsive(connection, switchEndpoint.timedOut()));
         } else if (effect instanceof Effect.StartApplication startApplication) {
             listenerNotifier.notifyPrimary(startApplication.epoch());
-            taskRunners.forEach(work -> work.start(startApplication.epoch()));
+            taskRunners.forEach(runner -> runner.start(startApplication.epoch()));
             LOG.log(Level.INFO, "{0} epoch={1} primary", instanceRun, startApplication.epoch());
         } else if (effect instanceof Effect.StopApplication stopApplication) {
             stopApplication(stopApplication);
@@ -349,7 +348,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     instanceRun,
                     resumeApplication.epoch());
             listenerNotifier.notifyPrimary(resumeApplication.epoch());
-            taskRunners.forEach(work -> work.resume(resumeApplication.epoch()));
+            taskRunners.forEach(runner -> runner.resume(resumeApplication.epoch()));
         } else if (effect instanceof Effect.Superseded superseded) {
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceRun, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
@@ -369,18 +368,18 @@ final class DefaultMembership implements Membership, ResponseHandler {
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture<Void> unused = CompletableFuture.allOf(stops)
                 .thenRun(() -> eventLoop.execute(
-                        () -> apply(now -> membershipStateMachine.applicationStopped(now, stopApplication.number()))));
+                        () -> apply(now -> stateMachine.applicationStopped(now, stopApplication.number()))));
     }
 
     private void scheduleWake(LeaseTime now) {
         wake.ifPresent(timer -> timer.cancel(false));
-        ClockDeadline next = membershipStateMachine.nextWake();
+        ClockDeadline next = stateMachine.nextWake();
         if (termination.isDone() || next.equals(ClockDeadline.NEVER)) {
             return;
         }
-        Duration look = membershipSnapshot.held().isPresent() ? MAX_HOLDER_SLEEP : MAX_STANDBY_SLEEP;
+        Duration maxSleep = snapshot.held().isPresent() ? MAX_HOLDER_SLEEP : MAX_STANDBY_SLEEP;
         Duration until = now.remainingUntil(next).plus(TIMER_MARGIN);
-        wake = Optional.of(eventLoop.schedule(
-                until.compareTo(look) < 0 ? until : look, () -> apply(membershipStateMachine::tick)));
+        wake = Optional.of(
+                eventLoop.schedule(until.compareTo(maxSleep) < 0 ? until : maxSleep, () -> apply(stateMachine::tick)));
     }
 }

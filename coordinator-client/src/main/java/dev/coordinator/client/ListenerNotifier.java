@@ -35,11 +35,10 @@ final class ListenerNotifier {
     private boolean scheduled;
 
     /** @param retry runs a job a little later */
-    ListenerNotifier(
-            PrimaryListener listener, Executor executor, Predicate<Epoch> worthStarting, Consumer<Runnable> retry) {
+    ListenerNotifier(PrimaryListener listener, Executor executor, Predicate<Epoch> canStart, Consumer<Runnable> retry) {
         this.listener = listener;
         this.executor = executor;
-        this.canStart = worthStarting;
+        this.canStart = canStart;
         this.retry = retry;
     }
 

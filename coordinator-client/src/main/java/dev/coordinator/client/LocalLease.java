@@ -8,13 +8,13 @@ import dev.coordinator.client.MembershipRequest.LeaseReport;
  *
  * <p>Transitions:
  * <ul>
- * <li>{@link NotHeld} → {@link Held}: a response grants the lease.
- * <li>{@link Held} → {@link Held}: the lease is renewed, or a stop of the application is requested or cancelled.
- * <li>{@link Held} → {@link Stopping}: the lease or the epoch has ended before the application has stopped.
- * <li>{@link Held} → {@link Stopped}: the application has stopped first.
+ * <li>{@link NotHeld} → {@link HeldLease}: a response grants the lease.
+ * <li>{@link HeldLease} → {@link HeldLease}: the lease is renewed, or a stop of the application is requested or cancelled.
+ * <li>{@link HeldLease} → {@link Stopping}: the lease or the epoch has ended before the application has stopped.
+ * <li>{@link HeldLease} → {@link Stopped}: the application has stopped first.
  * <li>{@link Stopping} → {@link Stopped}: the application has stopped.
  * <li>{@link Stopped} → {@link NotHeld}: a response shows that the cluster knows it.
- * <li>{@link Stopping}, {@link Stopped} → {@link Held}: a response grants a higher epoch.
+ * <li>{@link Stopping}, {@link Stopped} → {@link HeldLease}: a response grants a higher epoch.
  * </ul>
  */
 sealed interface LocalLease {
@@ -28,14 +28,14 @@ sealed interface LocalLease {
      * @param end of the lease by the local clock; only moves later
      * @param intent what the application should do
      */
-    record Held(Epoch epoch, ClockDeadline end, Intent intent) implements LocalLease {
+    record HeldLease(Epoch epoch, ClockDeadline end, Intent intent) implements LocalLease {
 
-        Held extendedTo(ClockDeadline newEnd) {
-            return new Held(epoch, end.orLater(newEnd), intent);
+        HeldLease extendedTo(ClockDeadline newEnd) {
+            return new HeldLease(epoch, end.orLater(newEnd), intent);
         }
 
-        Held withIntent(Intent newIntent) {
-            return new Held(epoch, end, newIntent);
+        HeldLease withIntent(Intent newIntent) {
+            return new HeldLease(epoch, end, newIntent);
         }
     }
 
@@ -50,14 +50,14 @@ sealed interface LocalLease {
 
     /** What a check-in reports about this state. */
     default LeaseReport report() {
-        if (this instanceof Held held) {
+        if (this instanceof HeldLease held) {
             return new LeaseReport.Holding(held.epoch());
         }
         if (this instanceof Stopped stopped) {
-            return stopped.release() ? new LeaseReport.Released(stopped.epoch()) : new LeaseReport.None();
+            return stopped.release() ? new LeaseReport.Released(stopped.epoch()) : new LeaseReport.NotHolding();
         }
         if (this instanceof NotHeld || this instanceof Stopping) {
-            return new LeaseReport.Unspecified();
+            return new LeaseReport.NotReported();
         }
         throw new IllegalStateException("unknown lease state " + this);
     }

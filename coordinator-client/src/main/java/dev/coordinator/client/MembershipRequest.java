@@ -14,7 +14,7 @@ sealed interface MembershipRequest {
      * @param nonce 0 if there is none
      * @param supersedes earlier runs of the instance that are dead
      */
-    record CheckIn(
+    record CheckInMessage(
             long seq,
             ReportedState reportedState,
             LeaseReport leaseReport,
@@ -23,26 +23,26 @@ sealed interface MembershipRequest {
             List<Long> supersedes)
             implements MembershipRequest {}
 
-    record Leave(long seq) implements MembershipRequest {}
+    record LeaveMessage(long seq) implements MembershipRequest {}
 
     /** What a check-in reports about the lease. */
     sealed interface LeaseReport {
 
         /** Nothing is reported. This never ends an epoch. */
-        record Unspecified() implements LeaseReport {}
+        record NotReported() implements LeaseReport {}
 
         /** This instance holds the epoch and renews the lease. */
         record Holding(Epoch epoch) implements LeaseReport {}
 
         /** This instance holds no epoch, and will ignore the responses to earlier check-ins. */
-        record None() implements LeaseReport {}
+        record NotHolding() implements LeaseReport {}
 
         /** This instance releases the epoch, and will ignore the responses to earlier check-ins. */
         record Released(Epoch epoch) implements LeaseReport {}
 
         /** Whether responses to earlier requests must be ignored from now on. */
         default boolean voidsEarlierResponses() {
-            return this instanceof None || this instanceof Released;
+            return this instanceof NotHolding || this instanceof Released;
         }
     }
 

@@ -6,13 +6,13 @@ import java.util.Optional;
 
 /** Snapshot of a membership that any thread may read. Always replaced as a whole. */
 record MembershipSnapshot(
-        Optional<LocalLease.Held> held, MemberStatus status, boolean registered, SignedToken signedToken) {
+        Optional<LocalLease.HeldLease> held, MemberStatus status, boolean registered, SignedToken signedToken) {
 
     static final MembershipSnapshot INITIAL =
             new MembershipSnapshot(Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE);
 
     /** Returns the lease if it has not ended at this time. */
-    Optional<LocalLease.Held> heldAt(LeaseTime now) {
+    Optional<LocalLease.HeldLease> heldAt(LeaseTime now) {
         return held.filter(holding -> !now.isPast(holding.end()));
     }
 

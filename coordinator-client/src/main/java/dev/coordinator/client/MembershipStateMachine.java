@@ -2,14 +2,14 @@ package dev.coordinator.client;
 
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
-import dev.coordinator.client.LocalLease.Held;
+import dev.coordinator.client.LocalLease.HeldLease;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.LocalLease.NotHeld;
 import dev.coordinator.client.LocalLease.Stopped;
 import dev.coordinator.client.LocalLease.Stopping;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipSnapshot.SignedToken;
-import dev.coordinator.client.MembershipStateMachine.InFlightRequests.Attempt;
+import dev.coordinator.client.MembershipStateMachine.InFlightRequests.SentRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
@@ -86,7 +86,7 @@ final class MembershipStateMachine {
 
     List<Effect> handleResponse(LeaseTime now, long seq, CheckInResponse response) {
         expireLease(now);
-        Optional<Attempt> attempt = inFlightRequests.complete(seq);
+        Optional<SentRequest> attempt = inFlightRequests.complete(seq);
         if (!ended && attempt.isPresent()) {
             if (response.getSeq() == seq) {
                 applyResponse(now, attempt.get(), response);
@@ -100,7 +100,7 @@ final class MembershipStateMachine {
 
     List<Effect> handleFailure(LeaseTime now, long seq, RequestFailure requestFailure) {
         expireLease(now);
-        Optional<Attempt> attempt = inFlightRequests.remove(seq);
+        Optional<SentRequest> attempt = inFlightRequests.remove(seq);
         if (!ended && attempt.isPresent() && inFlightRequests.isLatest(seq) && checkInSchedule.isWaiting()) {
             status = status.withFailure(requestFailure.message());
             applyFailure(now, attempt.get(), requestFailure);
@@ -129,7 +129,7 @@ final class MembershipStateMachine {
             reportedState = newReportedState;
             version++;
             signedToken = signedToken.forAudience(reportedState.audience(), version);
-            if (reportedState.isUnelectable() && localLease instanceof Held) {
+            if (reportedState.isUnelectable() && localLease instanceof HeldLease) {
                 requestStop(Intent.STOP, StandbyReason.UNELECTABLE);
                 // If the application stops sooner, one request reports both.
                 checkInSchedule.expedite(now.after(BackoffPolicy.MIN_SPACING));
@@ -152,7 +152,7 @@ final class MembershipStateMachine {
      */
     List<Effect> applicationStopped(LeaseTime now, long stop) {
         expireLease(now);
-        if (stop == stopCount && localLease instanceof Held held && held.intent() != Intent.STAY) {
+        if (stop == stopCount && localLease instanceof HeldLease held && held.intent() != Intent.STAY) {
             localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
             sendRequest(now);
         } else if (stop == stopCount && localLease instanceof Stopping stopping) {
@@ -167,7 +167,7 @@ final class MembershipStateMachine {
         if (!leaving && !ended) {
             leaving = true;
             requestStop(Intent.STOP, StandbyReason.CLOSED);
-            if (!(localLease instanceof Held)) {
+            if (!(localLease instanceof HeldLease)) {
                 sendRequest(now);
             }
         }
@@ -192,7 +192,7 @@ final class MembershipStateMachine {
     }
 
     MembershipSnapshot snapshot() {
-        return localLease instanceof Held held
+        return localLease instanceof HeldLease held
                 ? new MembershipSnapshot(
                         Optional.of(held),
                         status.withRole(held.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING),
@@ -205,10 +205,12 @@ final class MembershipStateMachine {
         if (ended || localLease instanceof Stopping) {
             return ClockDeadline.NEVER;
         }
-        return localLease instanceof Held held ? checkInSchedule.next().orEarlier(held.end()) : checkInSchedule.next();
+        return localLease instanceof HeldLease held
+                ? checkInSchedule.next().orEarlier(held.end())
+                : checkInSchedule.next();
     }
 
-    private void applyResponse(LeaseTime now, Attempt attempt, CheckInResponse response) {
+    private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
         storeResponse(attempt, response);
         if (inFlightRequests.isLatest(attempt.seq())) {
             checkInSchedule.responseReceived(now, ResponseValidator.checkInDelay(response));
@@ -223,7 +225,7 @@ final class MembershipStateMachine {
         }
     }
 
-    private void storeResponse(Attempt attempt, CheckInResponse response) {
+    private void storeResponse(SentRequest attempt, CheckInResponse response) {
         status = ResponseValidator.status(response);
         if (response.getHandle() != 0 || !response.getClusterId().equals(clusterId)) {
             handle = response.getHandle();
@@ -234,14 +236,14 @@ final class MembershipStateMachine {
         signedToken = signedToken.updatedBy(attempt.version(), response);
     }
 
-    private void applyPrimary(LeaseTime now, Attempt attempt, CheckInResponse response) {
+    private void applyPrimary(LeaseTime now, SentRequest attempt, CheckInResponse response) {
         if (!Epoch.isValid(response.getEpoch())) {
             return;
         }
         Epoch epoch = new Epoch(response.getEpoch());
         Duration valid = ResponseValidator.leaseDuration(response);
         ClockDeadline end = attempt.startedAt().after(valid);
-        if (localLease instanceof Held held && held.epoch().equals(epoch)) {
+        if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
             localLease = held.extendedTo(end);
             if (ResponseValidator.requestsStepDown(response)) {
                 requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
@@ -263,7 +265,7 @@ final class MembershipStateMachine {
 
     private void startLease(Epoch epoch, ClockDeadline end) {
         highestEpoch = epoch.number();
-        localLease = new Held(epoch, end, Intent.STAY);
+        localLease = new HeldLease(epoch, end, Intent.STAY);
         effects.add(new Effect.StartApplication(epoch));
     }
 
@@ -277,7 +279,7 @@ final class MembershipStateMachine {
     }
 
     /** The cluster still assigns an epoch that has ended here: informs it. */
-    private void reportEpochEnded(LeaseTime now, Attempt attempt, Epoch epoch) {
+    private void reportEpochEnded(LeaseTime now, SentRequest attempt, Epoch epoch) {
         if (localLease instanceof NotHeld) {
             localLease = new Stopped(epoch, false);
         }
@@ -286,7 +288,7 @@ final class MembershipStateMachine {
         }
     }
 
-    private void applyStandby(LeaseTime now, Attempt attempt) {
+    private void applyStandby(LeaseTime now, SentRequest attempt) {
         endLease(StandbyReason.EPOCH_ENDED);
         if (localLease instanceof Stopped && attempt.leaseReport().voidsEarlierResponses()) {
             localLease = new NotHeld();
@@ -304,16 +306,16 @@ final class MembershipStateMachine {
         terminate(MemberRole.SUPERSEDED);
     }
 
-    private void applyFailure(LeaseTime now, Attempt attempt, RequestFailure requestFailure) {
+    private void applyFailure(LeaseTime now, SentRequest attempt, RequestFailure requestFailure) {
         if (requestFailure instanceof RequestFailure.UnknownHandle && attempt.handle() != 0) {
             handle = 0;
             sendRequest(now);
         } else if (leaving
                 && attempt.leaseReport().voidsEarlierResponses()
-                && (requestFailure instanceof RequestFailure.Rejected
+                && (requestFailure instanceof RequestFailure.PermanentRejection
                         || (requestFailure instanceof RequestFailure.Unreachable && !proof.isRegistered()))) {
             terminate(MemberRole.CLOSED); // There is nothing to leave.
-        } else if (requestFailure instanceof RequestFailure.Rejected) {
+        } else if (requestFailure instanceof RequestFailure.PermanentRejection) {
             retryLater(now, REJECTED_RETRY_DELAY);
             effects.add(new Effect.SwitchEndpoint(false));
         } else if (requestFailure instanceof RequestFailure.Unreachable) {
@@ -336,26 +338,26 @@ final class MembershipStateMachine {
 
     private void retryLater(LeaseTime now, Duration hint) {
         int failures = checkInSchedule.recordFailure();
-        if (localLease instanceof Held held) {
+        if (localLease instanceof HeldLease held) {
             Duration left = now.remainingUntil(held.end());
-            Duration patience = left.dividedBy(4);
+            Duration maxDelay = left.dividedBy(4);
             Duration hinted = backoffPolicy.retryDelay(hint, backoffPolicy.holderBackOff(failures, left));
             checkInSchedule.requestFailed(
-                    now.after(hinted.compareTo(patience) > 0 ? backoffPolicy.holderBackOff(failures, left) : hinted));
+                    now.after(hinted.compareTo(maxDelay) > 0 ? backoffPolicy.holderBackOff(failures, left) : hinted));
         } else {
             checkInSchedule.requestFailed(now.after(backoffPolicy.retryDelay(hint, backoffPolicy.backOff(failures))));
         }
     }
 
     private void expireLease(LeaseTime now) {
-        if (localLease instanceof Held held && now.isPast(held.end())) {
+        if (localLease instanceof HeldLease held && now.isPast(held.end())) {
             endLease(StandbyReason.LEASE_ENDED);
         }
     }
 
     /** Ends the lease at once, and stops the application unless that was already requested. */
     private void endLease(StandbyReason reason) {
-        if (localLease instanceof Held held) {
+        if (localLease instanceof HeldLease held) {
             localLease = new Stopping(held.epoch());
             if (held.intent() == Intent.STAY) {
                 stopApplication(held.epoch(), reason);
@@ -364,7 +366,7 @@ final class MembershipStateMachine {
     }
 
     private void requestStop(Intent intent, StandbyReason reason) {
-        if (localLease instanceof Held held && held.intent() != Intent.RELEASE) {
+        if (localLease instanceof HeldLease held && held.intent() != Intent.RELEASE) {
             localLease = held.withIntent(intent);
             if (held.intent() == Intent.STAY) {
                 stopApplication(held.epoch(), reason);
@@ -378,8 +380,8 @@ final class MembershipStateMachine {
 
     /** The cluster no longer requests a step-down: cancels the stop, unless the application itself wants to stop. */
     private void cancelStop() {
-        boolean may = !leaving && !reportedState.isUnelectable();
-        if (may && localLease instanceof Held held && held.intent() == Intent.STOP) {
+        boolean mayResume = !leaving && !reportedState.isUnelectable();
+        if (mayResume && localLease instanceof HeldLease held && held.intent() == Intent.STOP) {
             localLease = held.withIntent(Intent.STAY);
             effects.add(new Effect.ResumeApplication(held.epoch()));
         }
@@ -403,19 +405,25 @@ final class MembershipStateMachine {
             return;
         }
         LeaseReport leaseReport = localLease.report();
-        boolean goodbye = leaving && !(localLease instanceof Held);
-        long said = handleVersion == version ? handle : 0;
-        Attempt attempt = inFlightRequests.begin(now, goodbye ? new LeaseReport.None() : leaseReport, said, version);
+        boolean isLeave = leaving && !(localLease instanceof HeldLease);
+        long validHandle = handleVersion == version ? handle : 0;
+        SentRequest attempt =
+                inFlightRequests.begin(now, isLeave ? new LeaseReport.NotHolding() : leaseReport, validHandle, version);
         checkInSchedule.requestSent(now, attemptTimeout(now));
         effects.add(new Effect.Send(
-                goodbye
-                        ? new MembershipRequest.Leave(attempt.seq())
-                        : new MembershipRequest.CheckIn(
-                                attempt.seq(), reportedState, leaseReport, said, proof.nonce(), proof.supersedes())));
+                isLeave
+                        ? new MembershipRequest.LeaveMessage(attempt.seq())
+                        : new MembershipRequest.CheckInMessage(
+                                attempt.seq(),
+                                reportedState,
+                                leaseReport,
+                                validHandle,
+                                proof.nonce(),
+                                proof.supersedes())));
     }
 
     private Duration attemptTimeout(LeaseTime now) {
-        return localLease instanceof Held held
+        return localLease instanceof HeldLease held
                 ? backoffPolicy.holderAttemptTimeout(
                         checkInSchedule.failures(), checkInSchedule.interval(), now.remainingUntil(held.end()))
                 : backoffPolicy.attemptTimeout(checkInSchedule.failures(), checkInSchedule.interval());
@@ -437,29 +445,29 @@ final class MembershipStateMachine {
 
         private static final int MAX_IN_FLIGHT = 8;
 
-        private final TreeMap<Long, Attempt> inFlight = new TreeMap<>();
+        private final TreeMap<Long, SentRequest> inFlight = new TreeMap<>();
         private long latest;
 
         /** Registers a new request. Its sequence number is higher than all before it, also for a retry. */
-        Attempt begin(LeaseTime now, LeaseReport leaseReport, long handle, long version) {
+        SentRequest begin(LeaseTime now, LeaseReport leaseReport, long handle, long version) {
             if (leaseReport.voidsEarlierResponses()) {
                 inFlight.clear();
             } else if (inFlight.size() == MAX_IN_FLIGHT) {
                 inFlight.pollFirstEntry();
             }
-            Attempt attempt = new Attempt(++latest, now, leaseReport, handle, version);
+            SentRequest attempt = new SentRequest(++latest, now, leaseReport, handle, version);
             inFlight.put(attempt.seq(), attempt);
             return attempt;
         }
 
         /** Returns the request that this response belongs to, if the response counts. */
-        Optional<Attempt> complete(long seq) {
-            Optional<Attempt> attempt = Optional.ofNullable(inFlight.get(seq));
+        Optional<SentRequest> complete(long seq) {
+            Optional<SentRequest> attempt = Optional.ofNullable(inFlight.get(seq));
             attempt.ifPresent(counted -> inFlight.headMap(seq, true).clear());
             return attempt;
         }
 
-        Optional<Attempt> remove(long seq) {
+        Optional<SentRequest> remove(long seq) {
             return Optional.ofNullable(inFlight.remove(seq));
         }
 
@@ -472,7 +480,7 @@ final class MembershipStateMachine {
          * @param handle stands for the reported state; 0 if that is sent in full
          * @param version of the reported state
          */
-        record Attempt(long seq, LeaseTime startedAt, LeaseReport leaseReport, long handle, long version) {}
+        record SentRequest(long seq, LeaseTime startedAt, LeaseReport leaseReport, long handle, long version) {}
     }
 
     /**

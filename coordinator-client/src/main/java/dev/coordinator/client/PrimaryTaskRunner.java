@@ -29,13 +29,10 @@ final class PrimaryTaskRunner implements Registration {
     private boolean closed;
 
     PrimaryTaskRunner(
-            PrimaryTask task,
-            ThreadFactory threads,
-            Predicate<Epoch> worthStarting,
-            Consumer<PrimaryTaskRunner> onEnd) {
+            PrimaryTask task, ThreadFactory threads, Predicate<Epoch> canStart, Consumer<PrimaryTaskRunner> onEnd) {
         this.task = task;
         this.threads = threads;
-        this.canStart = worthStarting;
+        this.canStart = canStart;
         this.onEnd = onEnd;
     }
 

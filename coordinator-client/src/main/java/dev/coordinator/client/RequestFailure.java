@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import dev.coordinator.client.tls.TlsTrouble;
+import dev.coordinator.client.tls.TlsErrorMessages;
 import io.grpc.Status.Code;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
@@ -31,11 +31,11 @@ sealed interface RequestFailure {
     record UnknownHandle(String message) implements RequestFailure {}
 
     /** The request was rejected, and will be rejected again until something is changed. */
-    record Rejected(String message) implements RequestFailure {}
+    record PermanentRejection(String message) implements RequestFailure {}
 
     /** Describes in one line why a node can't be reached: "Connection refused: n1/10.0.0.1:7400". */
     static String describe(Throwable error) {
-        return TlsTrouble.suspected(error).orElseGet(() -> describeStatus(error));
+        return TlsErrorMessages.suspected(error).orElseGet(() -> describeStatus(error));
     }
 
     private static String describeStatus(Throwable error) {
@@ -66,11 +66,12 @@ sealed interface RequestFailure {
             case OK, CANCELLED, UNKNOWN, INTERNAL, DEADLINE_EXCEEDED -> new Unreachable(message);
             case ABORTED -> retryLater(status, message);
             case RESOURCE_EXHAUSTED ->
-                reason.equals("LIMIT_REACHED") ? new Rejected(message) : retryLater(status, message);
-            case NOT_FOUND -> reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new Rejected(message);
+                reason.equals("LIMIT_REACHED") ? new PermanentRejection(message) : retryLater(status, message);
+            case NOT_FOUND ->
+                reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new PermanentRejection(message);
             case FAILED_PRECONDITION ->
-                reason.equals("STALE_SEQUENCE") ? retryLater(status, message) : new Rejected(message);
-            default -> new Rejected(message);
+                reason.equals("STALE_SEQUENCE") ? retryLater(status, message) : new PermanentRejection(message);
+            default -> new PermanentRejection(message);
         };
     }
 

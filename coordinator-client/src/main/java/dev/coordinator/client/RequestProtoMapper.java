@@ -19,22 +19,22 @@ final class RequestProtoMapper {
      */
     static SessionRequest request(long id, InstanceRun instanceRun, MembershipRequest message) {
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
-        if (message instanceof MembershipRequest.Leave leave) {
+        if (message instanceof MembershipRequest.LeaveMessage leave) {
             return request.setLeave(leave(instanceRun, leave)).build();
         }
-        if (!(message instanceof MembershipRequest.CheckIn checkIn)) {
+        if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
             throw new IllegalArgumentException("unknown request " + message);
         }
-        boolean brief = checkIn.handle() != 0
+        boolean isRenewal = checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
-        return brief
+        return isRenewal
                 ? request.setRenewal(renewal(checkIn)).build()
                 : request.setCheckIn(checkIn(instanceRun, checkIn)).build();
     }
 
-    static CheckInRequest checkIn(InstanceRun instanceRun, MembershipRequest.CheckIn checkIn) {
+    static CheckInRequest checkIn(InstanceRun instanceRun, MembershipRequest.CheckInMessage checkIn) {
         ReportedState reportedState = checkIn.reportedState();
         Member member = reportedState.member();
         CheckInRequest.Builder request = CheckInRequest.newBuilder()
@@ -55,7 +55,7 @@ final class RequestProtoMapper {
         return request.build();
     }
 
-    static LeaveRequest leave(InstanceRun instanceRun, MembershipRequest.Leave leave) {
+    static LeaveRequest leave(InstanceRun instanceRun, MembershipRequest.LeaveMessage leave) {
         return LeaveRequest.newBuilder()
                 .setPool(instanceRun.pool())
                 .setInstanceId(instanceRun.instanceId())
@@ -64,7 +64,7 @@ final class RequestProtoMapper {
                 .build();
     }
 
-    private static Renewal renewal(MembershipRequest.CheckIn checkIn) {
+    private static Renewal renewal(MembershipRequest.CheckInMessage checkIn) {
         Renewal.Builder renewal = Renewal.newBuilder()
                 .setHandle(checkIn.handle())
                 .setSeq(checkIn.seq())
@@ -78,9 +78,9 @@ final class RequestProtoMapper {
             return OptionalLong.of(holding.epoch().number());
         } else if (report instanceof LeaseReport.Released released) {
             return OptionalLong.of(released.epoch().number());
-        } else if (report instanceof LeaseReport.None) {
+        } else if (report instanceof LeaseReport.NotHolding) {
             return OptionalLong.of(0);
-        } else if (report instanceof LeaseReport.Unspecified) {
+        } else if (report instanceof LeaseReport.NotReported) {
             return OptionalLong.empty();
         }
         throw new IllegalArgumentException("unknown report " + report);

@@ -64,8 +64,8 @@ final class ResponseValidator {
 
     private static String reason(RoleReason reason) {
         String prefix = "ROLE_REASON_";
-        boolean says = reason != RoleReason.ROLE_REASON_UNSPECIFIED && reason != RoleReason.UNRECOGNIZED;
-        return says ? reason.name().substring(prefix.length()) : "";
+        boolean isKnown = reason != RoleReason.ROLE_REASON_UNSPECIFIED && reason != RoleReason.UNRECOGNIZED;
+        return isKnown ? reason.name().substring(prefix.length()) : "";
     }
 
     private static Optional<KnownPrimary> primary(Primary primary) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedChannel extends ManagedChannel {
 
     private final Network network;
-    private final List<Call<?, ?>> calls = new ArrayList<>();
+    private final List<SimulatedCall<?, ?>> calls = new ArrayList<>();
     private boolean shutdown;
 
     SimulatedChannel(Network network) {
@@ -34,7 +34,7 @@ final class SimulatedChannel extends ManagedChannel {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        Call<Q, R> call = new Call<>(method);
+        SimulatedCall<Q, R> call = new SimulatedCall<>(method);
         calls.add(call);
         return call;
     }
@@ -72,12 +72,12 @@ final class SimulatedChannel extends ManagedChannel {
         return shutdown;
     }
 
-    private final class Call<Q, R> extends ClientCall<Q, R> {
+    private final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
         private final MethodDescriptor<Q, R> method;
         private Optional<Network.Call> remote = Optional.empty();
 
-        Call(MethodDescriptor<Q, R> method) {
+        SimulatedCall(MethodDescriptor<Q, R> method) {
             this.method = method;
         }
 
@@ -91,7 +91,7 @@ final class SimulatedChannel extends ManagedChannel {
 
                 @Override
                 public void ended(byte[] status) {
-                    calls.remove(Call.this);
+                    calls.remove(SimulatedCall.this);
                     try {
                         StatusException end = StatusProto.toStatusException(Status.parseFrom(status));
                         listener.onClose(

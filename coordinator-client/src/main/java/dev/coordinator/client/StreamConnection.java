@@ -1,9 +1,9 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.Connection.ResponseHandler;
+import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
-import dev.coordinator.client.tls.TlsTrouble;
+import dev.coordinator.client.tls.TlsErrorMessages;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
@@ -21,45 +21,45 @@ import java.util.Optional;
  * <p>Processes one response at a time, and requests the next afterwards. Waits for at most 65536 responses; those to
  * older requests are dropped.
  */
-final class StreamConnection implements Connection {
+final class StreamConnection implements CheckInConnection {
 
     private static final int MAX_PENDING = 1 << 16;
 
     private final ManagedChannel channel;
     private final EventLoop eventLoop;
-    private final Listener listener;
+    private final ConnectionListener listener;
     private final StreamObserver<SessionRequest> requests;
-    private final Map<Long, PendingRequest> pendingRequest = new LinkedHashMap<>();
+    private final Map<Long, AwaitedResponse> awaited = new LinkedHashMap<>();
     private long lastId;
     private boolean hasResponded;
     private boolean closed;
 
-    StreamConnection(ManagedChannel channel, EventLoop eventLoop, Listener listener) {
+    StreamConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionListener listener) {
         this.channel = channel;
         this.eventLoop = eventLoop;
         this.listener = listener;
-        this.requests = LeaseServiceGrpc.newStub(channel).session(new ResponseObserver());
+        this.requests = LeaseServiceGrpc.newStub(channel).session(new SessionObserver());
     }
 
     @Override
     public void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler) {
-        PendingRequest sent = new PendingRequest(message.seq(), responseHandler);
+        AwaitedResponse sent = new AwaitedResponse(message.seq(), responseHandler);
         if (closed) {
             eventLoop.execute(() -> sent.fail("the session has ended"));
             return;
         }
-        if (pendingRequest.size() == MAX_PENDING) {
-            pendingRequest.remove(pendingRequest.keySet().iterator().next());
+        if (awaited.size() == MAX_PENDING) {
+            awaited.remove(awaited.keySet().iterator().next());
         }
         long id = ++lastId;
-        pendingRequest.put(id, sent);
+        awaited.put(id, sent);
         requests.onNext(RequestProtoMapper.request(id, instanceRun, message));
     }
 
     @Override
     public void close() {
         closed = true;
-        pendingRequest.clear();
+        awaited.clear();
         channel.shutdownNow();
     }
 
@@ -72,7 +72,7 @@ final class StreamConnection implements Connection {
                     response.getNudge().getPool(), response.getNudge().getInstanceId());
             return;
         }
-        Optional.ofNullable(pendingRequest.remove(response.getId())).ifPresent(sent -> {
+        Optional.ofNullable(awaited.remove(response.getId())).ifPresent(sent -> {
             hasResponded = true;
             listener.responseReceived(this);
             switch (response.getMessageCase()) {
@@ -90,7 +90,7 @@ final class StreamConnection implements Connection {
         if (closed) {
             return;
         }
-        Map<Long, PendingRequest> unanswered = Map.copyOf(pendingRequest);
+        Map<Long, AwaitedResponse> unanswered = Map.copyOf(awaited);
         close();
         listener.connectionFailed(this, failureKind, reason);
         unanswered.values().forEach(sent -> sent.fail(reason));
@@ -100,7 +100,7 @@ final class StreamConnection implements Connection {
      * Returns why the stream ended. A node that served it and then rejects the token is as good as any: the token was
      * replaced.
      */
-    private FailureKind breakage(Throwable error) {
+    private FailureKind failureKind(Throwable error) {
         return switch (io.grpc.Status.fromThrowable(error).getCode()) {
             case UNIMPLEMENTED -> FailureKind.STREAMS_UNSUPPORTED;
             case UNAVAILABLE -> FailureKind.UNREACHABLE;
@@ -109,14 +109,14 @@ final class StreamConnection implements Connection {
         };
     }
 
-    private record PendingRequest(long seq, ResponseHandler responseHandler) {
+    private record AwaitedResponse(long seq, ResponseHandler responseHandler) {
 
         void fail(String reason) {
             responseHandler.onFailure(seq, new RequestFailure.Unreachable(reason));
         }
     }
 
-    private final class ResponseObserver implements ClientResponseObserver<SessionRequest, SessionResponse> {
+    private final class SessionObserver implements ClientResponseObserver<SessionRequest, SessionResponse> {
 
         private Runnable requestNext = () -> {};
 
@@ -136,13 +136,13 @@ final class StreamConnection implements Connection {
 
         @Override
         public void onError(Throwable error) {
-            Optional<String> problem = TlsTrouble.of(error);
+            Optional<String> problem = TlsErrorMessages.of(error);
             String reason = RequestFailure.describe(error);
             eventLoop.execute(() -> {
                 if (!closed) {
                     problem.ifPresent(listener::tlsFailed);
                 }
-                fail(breakage(error), reason);
+                fail(failureKind(error), reason);
             });
         }
 

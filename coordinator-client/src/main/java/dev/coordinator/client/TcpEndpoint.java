@@ -38,12 +38,12 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
     private static boolean isIpv6(String host) {
         int zone = host.indexOf('%');
         String address = zone < 0 ? host : host.substring(0, zone);
-        boolean hasSoundZone = zone < 0
+        boolean hasValidZone = zone < 0
                 || (zone + 1 < host.length()
                         && host.substring(zone + 1).chars().allMatch(TcpEndpoint::isNameCharacter));
         try {
             URI unused = new URI(null, null, address, 1, null, null, null);
-            return hasSoundZone && address.charAt(0) != '[';
+            return hasValidZone && address.charAt(0) != '[';
         } catch (URISyntaxException e) {
             return false;
         }
@@ -72,18 +72,18 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
     }
 
     private static TcpEndpoint parseUrl(String text, String scheme, String rest) {
-        String place = rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest;
-        if (place.indexOf('/') >= 0 || place.indexOf('?') >= 0) {
+        String hostAndPort = rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest;
+        if (hostAndPort.indexOf('/') >= 0 || hostAndPort.indexOf('?') >= 0) {
             throw new IllegalArgumentException("'" + text + "': an endpoint has no path; write host:port");
         }
         if (scheme.equalsIgnoreCase("https")) {
-            throw new IllegalArgumentException(
-                    "'" + text + "': write " + place + "; TLS has its own setting and is not part of the endpoint");
+            throw new IllegalArgumentException("'" + text + "': write " + hostAndPort
+                    + "; TLS has its own setting and is not part of the endpoint");
         }
         if (!scheme.equalsIgnoreCase("http")) {
-            throw new IllegalArgumentException("'" + text + "': write " + place);
+            throw new IllegalArgumentException("'" + text + "': write " + hostAndPort);
         }
-        return parse(place);
+        return parse(hostAndPort);
     }
 
     private static TcpEndpoint parseBracketed(String text) {

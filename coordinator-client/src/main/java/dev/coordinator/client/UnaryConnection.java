@@ -1,9 +1,9 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.Connection.ResponseHandler;
+import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
-import dev.coordinator.client.tls.TlsTrouble;
+import dev.coordinator.client.tls.TlsErrorMessages;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveResponse;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Connection that uses one call for each request. It receives no requests to check in now, but works where streams are
  * blocked.
  */
-final class UnaryConnection implements Connection {
+final class UnaryConnection implements CheckInConnection {
 
     /** Longer than the wait before the next attempt, because a late response still counts. */
     private static final long RESPONSE_TIMEOUT_SECONDS = 20;
@@ -25,9 +25,9 @@ final class UnaryConnection implements Connection {
     private final ManagedChannel channel;
     private final LeaseServiceGrpc.LeaseServiceStub stub;
     private final EventLoop eventLoop;
-    private final Listener listener;
+    private final ConnectionListener listener;
 
-    UnaryConnection(ManagedChannel channel, EventLoop eventLoop, Listener listener) {
+    UnaryConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionListener listener) {
         this.channel = channel;
         this.stub = LeaseServiceGrpc.newStub(channel);
         this.eventLoop = eventLoop;
@@ -38,15 +38,15 @@ final class UnaryConnection implements Connection {
     public void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler) {
         LeaseServiceGrpc.LeaseServiceStub call = stub.withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long seq = message.seq();
-        if (message instanceof MembershipRequest.CheckIn checkIn) {
+        if (message instanceof MembershipRequest.CheckInMessage checkIn) {
             call.checkIn(
                     RequestProtoMapper.checkIn(instanceRun, checkIn),
-                    new ResponseObserver<CheckInResponse>(
+                    new UnaryObserver<CheckInResponse>(
                             response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
-        } else if (message instanceof MembershipRequest.Leave leave) {
+        } else if (message instanceof MembershipRequest.LeaveMessage leave) {
             call.leave(
                     RequestProtoMapper.leave(instanceRun, leave),
-                    new ResponseObserver<LeaveResponse>(response -> responseHandler.onLeft(seq), seq, responseHandler));
+                    new UnaryObserver<LeaveResponse>(response -> responseHandler.onLeft(seq), seq, responseHandler));
         } else {
             throw new IllegalArgumentException("unknown request " + message);
         }
@@ -57,13 +57,13 @@ final class UnaryConnection implements Connection {
         channel.shutdownNow();
     }
 
-    private final class ResponseObserver<T> implements StreamObserver<T> {
+    private final class UnaryObserver<T> implements StreamObserver<T> {
 
         private final Consumer<T> handler;
         private final long seq;
         private final ResponseHandler responseHandler;
 
-        ResponseObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
+        UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
             this.handler = handler;
             this.seq = seq;
             this.responseHandler = responseHandler;
@@ -79,7 +79,7 @@ final class UnaryConnection implements Connection {
 
         @Override
         public void onError(Throwable error) {
-            Optional<String> problem = TlsTrouble.of(error);
+            Optional<String> problem = TlsErrorMessages.of(error);
             RequestFailure classified = RequestFailure.of(error);
             RequestFailure requestFailure = problem.isPresent() || classified instanceof RequestFailure.Unreachable
                     ? new RequestFailure.Unreachable(RequestFailure.describe(error))

@@ -45,13 +45,13 @@ final class ConformanceRun {
 
         /** Fields as in the HTTP API; absent ones are missing. */
         Map<String, String> fields() {
-            if (!(request instanceof MembershipRequest.CheckIn checkIn)) {
+            if (!(request instanceof MembershipRequest.CheckInMessage checkIn)) {
                 return Map.of("leave", "true");
             }
             Map<String, String> lease = Map.of();
             if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
                 lease = Map.of("holdingEpoch", holding.epoch().toString());
-            } else if (checkIn.leaseReport() instanceof LeaseReport.None) {
+            } else if (checkIn.leaseReport() instanceof LeaseReport.NotHolding) {
                 lease = Map.of("holdingEpoch", "0");
             } else if (checkIn.leaseReport() instanceof LeaseReport.Released released) {
                 lease = Map.of("holdingEpoch", released.epoch().toString(), "release", "true");
@@ -168,11 +168,11 @@ final class ConformanceRun {
                     now,
                     request.seq(),
                     status == 403
-                            ? new RequestFailure.Rejected("403")
+                            ? new RequestFailure.PermanentRejection("403")
                             : new RequestFailure.RetryLater(Integer.toString(status), retryAfter)));
         } else if (!step.has("respond")) {
             perform(machine.handleFailure(now, request.seq(), new RequestFailure.Unreachable("no usable response")));
-        } else if (request instanceof MembershipRequest.Leave) {
+        } else if (request instanceof MembershipRequest.LeaveMessage) {
             perform(machine.leaveConfirmed(request.seq()));
         } else {
             JsonObject response = standardResponse.deepCopy();

@@ -94,7 +94,7 @@ final class ConversationTest {
 
     @Test
     void refusedRequestIsRetriedSlowlyUntilItIsChanged() {
-        it.fail(1, new RequestFailure.Rejected("INVALID_ARGUMENT: labels"));
+        it.fail(1, new RequestFailure.PermanentRejection("INVALID_ARGUMENT: labels"));
         it.pass(Duration.ofSeconds(25));
         assertThat(it.sent).hasSize(1);
         assertThat(it.status().failure()).contains("INVALID_ARGUMENT: labels");
@@ -114,7 +114,7 @@ final class ConversationTest {
 
         it.stopped();
         assertThat(it.isPrimary()).isFalse();
-        assertThat(it.last()).isInstanceOf(MembershipRequest.Leave.class);
+        assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
 
         it.left(it.last().seq());
         assertThat(it.ended).isTrue();
@@ -130,13 +130,13 @@ final class ConversationTest {
         assertThat(it.sent).hasSize(said);
 
         it.stopped();
-        assertThat(it.last()).isInstanceOf(MembershipRequest.Leave.class);
+        assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
     }
 
     @Test
     void grantThatArrivesWhileLeavingIsDeclined() {
         it.leave();
-        assertThat(it.last()).isInstanceOf(MembershipRequest.Leave.class);
+        assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
 
         it.response(1, primary(7, 100_000));
 
@@ -149,7 +149,7 @@ final class ConversationTest {
         it.response(1, draining(7, 50_000));
 
         assertThat(it.started).isEmpty();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test

@@ -64,7 +64,7 @@ final class DefaultMembershipTest {
                                     throw new IllegalStateException("no network");
                                 },
                                 SAME_THREAD,
-                                new ConnectionManager.Listener() {
+                                new ConnectionManager.MembershipCallbacks() {
                                     @Override
                                     public void nudgeReceived(String pool, String instanceId) {}
 

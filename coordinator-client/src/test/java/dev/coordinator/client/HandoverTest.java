@@ -32,7 +32,7 @@ final class HandoverTest {
         assertThat(it.status().role()).isEqualTo(MemberRole.DRAINING);
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.Holding(SEVEN));
         it.stopped();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
@@ -71,7 +71,7 @@ final class HandoverTest {
 
         it.stopped(it.stopNumbers.get(1));
         assertThat(it.isPrimary()).isFalse();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
@@ -109,7 +109,7 @@ final class HandoverTest {
 
         assertThat(it.goneOn).isEmpty();
         it.stopped();
-        assertThat(it.last()).isInstanceOf(MembershipRequest.Leave.class);
+        assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
     }
 
     @Test
@@ -124,10 +124,10 @@ final class HandoverTest {
         assertThat(it.stops).containsExactly(StandbyReason.EPOCH_ENDED);
         assertThat(it.sent).hasSize(said);
         it.stopped();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
         it.response(it.lastCheckIn().seq(), standby());
         it.pass(INTERVAL);
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.Unspecified());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotReported());
     }
 
     @Test
@@ -142,7 +142,7 @@ final class HandoverTest {
 
         assertThat(it.isPrimary()).isFalse();
         assertThat(it.sent).hasSize(2);
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
         assertThat(it.lastCheckIn().reportedState().unelectableReason()).contains("disk full");
     }
 
@@ -193,7 +193,7 @@ final class HandoverTest {
 
         assertThat(other.started).isEmpty();
         assertThat(other.isPrimary()).isFalse();
-        assertThat(other.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(other.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
         assertThat(other.lastCheckIn().reportedState().unelectableReason()).contains("disk full");
     }
 

@@ -137,7 +137,7 @@ final class MembershipStateMachineTest {
         it.pass(Duration.ofMillis(60));
         it.response(2, draining(7, 50_000));
         it.stopped();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
 
         it.response(3, primary(8, 100_000));
 
@@ -172,7 +172,7 @@ final class MembershipStateMachineTest {
 
         it.stopped();
         assertThat(it.isPrimary()).isFalse();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
@@ -209,7 +209,7 @@ final class MembershipStateMachineTest {
 
         it.stopped();
         assertThat(it.sent).hasSize(said + 1);
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
@@ -223,7 +223,7 @@ final class MembershipStateMachineTest {
         it.response(it.lastCheckIn().seq(), primary(7, 100_000));
 
         assertThat(it.isPrimary()).isFalse();
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.None());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
@@ -235,7 +235,7 @@ final class MembershipStateMachineTest {
 
         it.pass(Duration.ofSeconds(30));
 
-        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.Unspecified());
+        assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotReported());
     }
 
     @Test

@@ -161,8 +161,8 @@ final class Scenario {
         return sent.get(sent.size() - 1);
     }
 
-    MembershipRequest.CheckIn lastCheckIn() {
-        return (MembershipRequest.CheckIn) last();
+    MembershipRequest.CheckInMessage lastCheckIn() {
+        return (MembershipRequest.CheckInMessage) last();
     }
 
     private LeaseTime now() {

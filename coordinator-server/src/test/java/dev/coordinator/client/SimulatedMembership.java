@@ -105,7 +105,7 @@ public final class SimulatedMembership {
                     case UNREACHABLE -> new RequestFailure.Unreachable("unreachable");
                     case NOT_NOW -> new RequestFailure.RetryLater("not now", retryAfter);
                     case UNKNOWN_HANDLE -> new RequestFailure.UnknownHandle("unknown handle");
-                    case REFUSED -> new RequestFailure.Rejected("refused");
+                    case REFUSED -> new RequestFailure.PermanentRejection("refused");
                 }));
     }
 
@@ -171,7 +171,7 @@ public final class SimulatedMembership {
     private Said said(MembershipRequest message) {
         boolean electable = reportedState.unelectableReason().isEmpty();
         int priority = reportedState.member().priority();
-        if (!(message instanceof MembershipRequest.CheckIn checkIn)) {
+        if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
             return new Said(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, electable, priority);
         }
         boolean released = checkIn.leaseReport() instanceof LeaseReport.Released;
@@ -194,6 +194,6 @@ public final class SimulatedMembership {
         if (leaseReport instanceof LeaseReport.Released released) {
             return OptionalLong.of(released.epoch().number());
         }
-        return leaseReport instanceof LeaseReport.None ? OptionalLong.of(0) : OptionalLong.empty();
+        return leaseReport instanceof LeaseReport.NotHolding ? OptionalLong.of(0) : OptionalLong.empty();
     }
 }

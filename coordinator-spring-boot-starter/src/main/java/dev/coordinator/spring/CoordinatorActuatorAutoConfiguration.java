@@ -72,7 +72,7 @@ public class CoordinatorActuatorAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({InfoContributor.class, ConditionalOnEnabledInfoContributor.class})
-    static class Info {
+    static class MembershipInfo {
 
         @Bean
         @ConditionalOnEnabledInfoContributor("coordinator")

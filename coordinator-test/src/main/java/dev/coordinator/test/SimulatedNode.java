@@ -47,7 +47,7 @@ final class SimulatedNode {
     private final Random random;
     private final Consumer<Change> listener;
     private final LeaseStateMachine rules = new LeaseStateMachine();
-    private final Map<Key, Session> sessions = new LinkedHashMap<>();
+    private final Map<PoolInstance, InstanceConnection> sessions = new LinkedHashMap<>();
     private final Map<PoolName, SimulatedProcess> primaries = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
     /** Deadline for which an event was added. */
@@ -65,14 +65,14 @@ final class SimulatedNode {
     }
 
     /** Identifies an instance. */
-    record Key(PoolName pool, InstanceId instance) {}
+    record PoolInstance(PoolName pool, InstanceId instance) {}
 
     /**
      * Where the latest check-in of an instance came from.
      *
      * @param stream receives requests to check in now; empty after a single call
      */
-    private record Session(SimulatedProcess process, Optional<Responses> stream) {}
+    private record InstanceConnection(SimulatedProcess process, Optional<Responses> stream) {}
 
     /** Receiver of the requests of a call. */
     @FunctionalInterface
@@ -101,7 +101,7 @@ final class SimulatedNode {
         return stopped;
     }
 
-    List<Key> instancesOf(SimulatedProcess process) {
+    List<PoolInstance> instancesOf(SimulatedProcess process) {
         return sessions.entrySet().stream()
                 .filter(entry -> entry.getValue().process().equals(process))
                 .map(Map.Entry::getKey)
@@ -144,7 +144,7 @@ final class SimulatedNode {
                 SessionResponse.Builder response = SessionResponse.newBuilder().setId(message.getId());
                 Message decided = message.hasLeave()
                         ? leave(message.getLeave())
-                        : checkIn(message.getCheckIn(), new Session(process, Optional.of(responses)));
+                        : checkIn(message.getCheckIn(), new InstanceConnection(process, Optional.of(responses)));
                 if (decided instanceof CheckInResponse checkedIn) {
                     response.setCheckIn(checkedIn);
                 } else if (decided instanceof LeaveResponse left) {
@@ -155,7 +155,9 @@ final class SimulatedNode {
                 responses.received(response.build().toByteArray());
             }
             case SERVICE + "CheckIn" ->
-                respond(responses, checkIn(CheckInRequest.parseFrom(request), new Session(process, Optional.empty())));
+                respond(
+                        responses,
+                        checkIn(CheckInRequest.parseFrom(request), new InstanceConnection(process, Optional.empty())));
             case SERVICE + "Leave" -> respond(responses, leave(LeaveRequest.parseFrom(request)));
             default -> throw new IllegalStateException("the simulated node has no method " + method);
         }
@@ -171,11 +173,11 @@ final class SimulatedNode {
     }
 
     /** Returns the response or a status. */
-    private Message checkIn(CheckInRequest request, Session session) {
+    private Message checkIn(CheckInRequest request, InstanceConnection session) {
         CommandResult result = apply(List.of(CheckInMapper.command(request))).get(0);
         if (result instanceof CommandResult.CheckInResult checkedIn) {
             if (checkedIn.role() != Role.SUPERSEDED && checkedIn.nonce() == 0) {
-                sessions.put(new Key(checkedIn.pool(), checkedIn.instance()), session);
+                sessions.put(new PoolInstance(checkedIn.pool(), checkedIn.instance()), session);
             }
             if (checkedIn.role() == Role.PRIMARY) {
                 primaries.put(checkedIn.pool(), session.process());
@@ -189,7 +191,7 @@ final class SimulatedNode {
     private Message leave(LeaveRequest request) {
         CommandResult result = decide(CheckInMapper.command(request));
         if (result instanceof CommandResult.Left left) {
-            sessions.remove(new Key(new PoolName(request.getPool()), InstanceId.of(request.getInstanceId())));
+            sessions.remove(new PoolInstance(new PoolName(request.getPool()), InstanceId.of(request.getInstanceId())));
             return LeaveResponse.newBuilder()
                     .setEndedEpoch(left.ended().map(LeaseEpoch::number).orElse(0L))
                     .build();
@@ -215,8 +217,8 @@ final class SimulatedNode {
         latest.stream().filter(Change::needsImmediateCheckIn).forEach(change -> {
             Optional<InstanceId> concerned = change.kind() == ChangeKind.DRAINING ? change.from() : change.to();
             concerned
-                    .map(instance -> sessions.get(new Key(change.pool(), instance)))
-                    .flatMap(Session::stream)
+                    .map(instance -> sessions.get(new PoolInstance(change.pool(), instance)))
+                    .flatMap(InstanceConnection::stream)
                     .ifPresent(stream -> stream.received(SessionResponse.newBuilder()
                             .setNudge(Nudge.newBuilder()
                                     .setPool(change.pool().value())

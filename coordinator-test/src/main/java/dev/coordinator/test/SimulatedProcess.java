@@ -4,7 +4,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.SimulatedClient.Network;
-import dev.coordinator.client.internal.SimulatedClient.Surroundings;
+import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class SimulatedProcess implements EventLoop, Network {
         this.name = name;
         this.time = time;
         this.node = node;
-        this.client = SimulatedClient.connect(new Surroundings(
+        this.client = SimulatedClient.connect(new SimulationContext(
                 this::readClock, this, job -> add(Duration.ZERO, new Job(job)), this::newTaskThread, this, seed));
     }
 
@@ -57,7 +57,7 @@ final class SimulatedProcess implements EventLoop, Network {
     }
 
     /** Reason why a process can't react to the cluster, and the call that ends it. */
-    enum Obstacle {
+    enum InjectedFault {
         CRASHED("has crashed", "client"),
         FROZEN("is frozen", "wake"),
         DISCONNECTED("has no connection", "restoreConnection");
@@ -65,7 +65,7 @@ final class SimulatedProcess implements EventLoop, Network {
         private final String description;
         private final String remedy;
 
-        Obstacle(String description, String remedy) {
+        InjectedFault(String description, String remedy) {
             this.description = description;
             this.remedy = remedy;
         }
@@ -106,14 +106,14 @@ final class SimulatedProcess implements EventLoop, Network {
     }
 
     /** Why the process can't react to the cluster at the moment; empty: it can. */
-    Optional<Obstacle> obstacle() {
+    Optional<InjectedFault> fault() {
         if (crashed) {
-            return Optional.of(Obstacle.CRASHED);
+            return Optional.of(InjectedFault.CRASHED);
         }
         if (frozen) {
-            return Optional.of(Obstacle.FROZEN);
+            return Optional.of(InjectedFault.FROZEN);
         }
-        return connected ? Optional.empty() : Optional.of(Obstacle.DISCONNECTED);
+        return connected ? Optional.empty() : Optional.of(InjectedFault.DISCONNECTED);
     }
 
     /** Whether the application has closed the client. */
@@ -198,7 +198,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
     @Override
     public Call open(String method, Responses responses) {
-        Connection connection = new Connection(responses);
+        SimulatedConnection connection = new SimulatedConnection(responses);
         SimulatedNode.Requests requests = node.open(method, this, connection);
         return new Call() {
             @Override
@@ -224,12 +224,12 @@ final class SimulatedProcess implements EventLoop, Network {
     }
 
     /** Way of the responses to a call. */
-    private final class Connection implements Responses {
+    private final class SimulatedConnection implements Responses {
 
         private final Responses responses;
         private boolean cancelled;
 
-        Connection(Responses responses) {
+        SimulatedConnection(Responses responses) {
             this.responses = responses;
         }
 

@@ -115,13 +115,13 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     public void makePrimary(String client) {
         SimulatedProcess process = find(client);
         requireNodes();
-        process.obstacle().ifPresent(why -> {
+        process.fault().ifPresent(why -> {
             throw new IllegalStateException("the client \"" + client + "\" can't become primary, because it " + why
                     + ": call " + why.remedy() + "(\"" + client + "\") first");
         });
         record(client + " is to be primary");
         time.run(ROUND_TRIP, () -> false);
-        List<SimulatedNode.Key> instances = node.instancesOf(process);
+        List<SimulatedNode.PoolInstance> instances = node.instancesOf(process);
         if (instances.isEmpty()) {
             throw new IllegalStateException("the client \"" + client + "\" has joined no pool: call client(\"" + client
                     + "\").join(Member.of(POOL, INSTANCE)) first");
@@ -241,12 +241,12 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
     }
 
-    private void makePrimary(SimulatedProcess process, SimulatedNode.Key instance) {
+    private void makePrimary(SimulatedProcess process, SimulatedNode.PoolInstance instance) {
         if (node.primary(instance.pool()).filter(process::equals).isPresent()) {
             return;
         }
         node.primary(instance.pool())
-                .ifPresent(primary -> primary.obstacle().ifPresent(why -> {
+                .ifPresent(primary -> primary.fault().ifPresent(why -> {
                     throw new IllegalStateException(
                             "the client \"" + primary.name() + "\" is primary and can't hand over," + " because it "
                                     + why + ": let its lease end first, with advance(Duration.ofMinutes(3))");

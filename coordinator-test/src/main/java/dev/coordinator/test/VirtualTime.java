@@ -17,8 +17,8 @@ final class VirtualTime {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ReentrantLock running = new ReentrantLock();
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::number));
+    private final PriorityQueue<ScheduledAction> events = new PriorityQueue<>(
+            Comparator.comparingLong(ScheduledAction::nanos).thenComparingLong(ScheduledAction::number));
     private final Runnable afterEach;
     private volatile long nanos;
     private long added;
@@ -28,7 +28,7 @@ final class VirtualTime {
         this.afterEach = afterEach;
     }
 
-    private record Event(long nanos, long number, Runnable action) {}
+    private record ScheduledAction(long nanos, long number, Runnable action) {}
 
     long nanos() {
         return nanos;
@@ -36,7 +36,7 @@ final class VirtualTime {
 
     void add(Duration delay, Runnable action) {
         synchronized (events) {
-            events.add(new Event(Math.addExact(nanos, Math.max(0, delay.toNanos())), added++, action));
+            events.add(new ScheduledAction(Math.addExact(nanos, Math.max(0, delay.toNanos())), added++, action));
         }
     }
 
@@ -50,7 +50,7 @@ final class VirtualTime {
             long end = Math.addExact(nanos, limit.toNanos());
             afterEach.run();
             while (!condition.getAsBoolean()) {
-                Optional<Event> next = poll(Math.max(end, nanos));
+                Optional<ScheduledAction> next = poll(Math.max(end, nanos));
                 if (next.isEmpty()) {
                     nanos = Math.max(end, nanos);
                     return;
@@ -78,7 +78,7 @@ final class VirtualTime {
         }
     }
 
-    private Optional<Event> poll(long latest) {
+    private Optional<ScheduledAction> poll(long latest) {
         synchronized (events) {
             return Optional.ofNullable(events.peek())
                     .filter(event -> event.nanos() <= latest)

@@ -31,7 +31,7 @@ final class Agent implements AutoCloseable {
     private final LocalSessions sessions;
     private final AgentListeners listeners;
 
-    private Agent(EventLoops loops, Upstream upstream, ListenAddresses addresses, Consumer<String> reporter)
+    private Agent(EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
             throws IOException {
         this.loops = loops;
         loop = loops.group().next();
@@ -43,20 +43,20 @@ final class Agent implements AutoCloseable {
                 addresses,
                 loops,
                 new CallRouter(lease, upstreamConnection),
-                new PoolWatches(upstreamConnection, loop).waiters(),
+                new PoolWatches(upstreamConnection, loop).longPolls(),
                 healthRoutes(upstreamConnection));
     }
 
     /**
      * Configuration of the connection to the cluster.
      *
-     * @param dialer opens a channel without a token
+     * @param channelFactory opens a channel without a token
      * @param token of the agent itself
      * @param timeout for one round of all endpoints
      */
-    record Upstream(
+    record UpstreamConfig(
             List<Endpoint> endpoints,
-            Function<Endpoint, ManagedChannel> dialer,
+            Function<Endpoint, ManagedChannel> channelFactory,
             Optional<ClientToken> token,
             Duration timeout) {}
 
@@ -66,7 +66,8 @@ final class Agent implements AutoCloseable {
      * @param reporter receives a message when the connection to the cluster changes
      * @throws IOException when a listener can't be opened; the message says which and why
      */
-    static Agent start(Upstream upstream, ListenAddresses addresses, Consumer<String> reporter) throws IOException {
+    static Agent start(UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+            throws IOException {
         EventLoops loops = EventLoops.start("api");
         try {
             return new Agent(loops, upstream, addresses, reporter);
@@ -79,21 +80,21 @@ final class Agent implements AutoCloseable {
     /** Health routes, the same as those of a node: /livez for restarts, /readyz for load balancing. */
     private static List<LocalRoute> healthRoutes(UpstreamConnection upstreamConnection) {
         return List.of(
-                new LocalRoute("/livez", (accept, taker) -> taker.accept(healthPage("live", List.of()))),
+                new LocalRoute("/livez", (accept, responder) -> responder.accept(healthPage("live", List.of()))),
                 new LocalRoute(
                         "/readyz",
-                        (accept, taker) -> upstreamConnection.connect(
-                                channel -> taker.accept(healthPage("ready", List.of())),
-                                why -> taker.accept(healthPage("ready", List.of(why.getMessage()))))));
+                        (accept, responder) -> upstreamConnection.connect(
+                                channel -> responder.accept(healthPage("ready", List.of())),
+                                why -> responder.accept(healthPage("ready", List.of(why.getMessage()))))));
     }
 
-    private static LocalRoute.Page healthPage(String word, List<String> troubles) {
+    private static LocalRoute.Page healthPage(String field, List<String> problems) {
         JsonArray reasons = new JsonArray();
-        troubles.forEach(reasons::add);
+        problems.forEach(reasons::add);
         JsonObject body = new JsonObject();
-        body.addProperty(word, troubles.isEmpty());
+        body.addProperty(field, problems.isEmpty());
         body.add("reasons", reasons);
-        return new LocalRoute.Page(troubles.isEmpty() ? 200 : 503, "application/json", body + "\n");
+        return new LocalRoute.Page(problems.isEmpty() ? 200 : 503, "application/json", body + "\n");
     }
 
     OptionalInt grpcPort() {

@@ -87,12 +87,12 @@ public final class AgentCommand extends CliCommand {
         context.onInterrupt(stopRequested::countDown, STOP_TIMEOUT);
         try (ClusterClient cluster = context.clusterClient();
                 Agent agent = Agent.start(
-                        new Agent.Upstream(
+                        new Agent.UpstreamConfig(
                                 cluster.endpoints(), cluster::openAnonymousChannel, context.token(), cluster.timeout()),
                         addresses,
                         this::report)) {
-            addresses.grpcSocket().ifPresent(place -> report("listening for gRPC on " + place));
-            addresses.httpSocket().ifPresent(place -> report("listening for HTTP on " + place));
+            addresses.grpcSocket().ifPresent(address -> report("listening for gRPC on " + address));
+            addresses.httpSocket().ifPresent(address -> report("listening for HTTP on " + address));
             agent.grpcPort().ifPresent(port -> report("listening for gRPC on " + LOOPBACK + ":" + port));
             agent.httpPort().ifPresent(port -> report("listening for HTTP on " + LOOPBACK + ":" + port));
             stopRequested.await();
@@ -138,7 +138,7 @@ public final class AgentCommand extends CliCommand {
         return PosixFilePermissions.fromString(letters.toString());
     }
 
-    private void report(String news) {
-        context.printNotice("coordctl agent: " + news);
+    private void report(String message) {
+        context.printNotice("coordctl agent: " + message);
     }
 }

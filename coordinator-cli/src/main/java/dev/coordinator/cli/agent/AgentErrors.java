@@ -48,16 +48,16 @@ final class AgentErrors {
         return status(Code.UNAVAILABLE, "NODE_STOPPING", "the agent has lost its node; open another stream", 0);
     }
 
-    static Status overloaded(int most) {
+    static Status overloaded(int max) {
         return status(
                 Code.RESOURCE_EXHAUSTED,
                 "OVERLOADED",
-                "the agent already waits for " + most + " responses; nothing was sent, and it is safe to retry",
+                "the agent already waits for " + max + " responses; nothing was sent, and it is safe to retry",
                 1);
     }
 
-    static Status limitReached(String field, String limit, int most) {
-        return status(Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED", field + ": at most " + most + " " + limit, -1);
+    static Status limitReached(String field, String limit, int max) {
+        return status(Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED", field + ": at most " + max + " " + limit, -1);
     }
 
     static Status invalidId(long id) {

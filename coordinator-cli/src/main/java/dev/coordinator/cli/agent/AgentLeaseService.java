@@ -33,14 +33,15 @@ final class AgentLeaseService extends LeaseServiceGrpc.LeaseServiceImplBase {
 
     @Override
     public void checkIn(CheckInRequest request, StreamObserver<CheckInResponse> observer) {
-        new UnaryCall<>(observer, SessionResponse::getCheckIn).start(answer -> compressor.send(request, answer));
+        new UnaryCall<>(observer, SessionResponse::getCheckIn)
+                .start(onResponse -> compressor.send(request, onResponse));
     }
 
     @Override
     public void leave(LeaveRequest request, StreamObserver<LeaveResponse> observer) {
-        new UnaryCall<>(observer, SessionResponse::getLeave).start(answer -> {
+        new UnaryCall<>(observer, SessionResponse::getLeave).start(onResponse -> {
             PendingRequest pending = new PendingRequest(
-                    SessionRequest.newBuilder().setLeave(request).build(), answer);
+                    SessionRequest.newBuilder().setLeave(request).build(), onResponse);
             session.send(pending);
             return pending;
         });

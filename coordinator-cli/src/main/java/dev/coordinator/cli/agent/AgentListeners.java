@@ -103,9 +103,9 @@ final class AgentListeners {
         }
     }
 
-    private void listen(UnixListenAddress place) throws IOException {
+    private void listen(UnixListenAddress address) throws IOException {
         try {
-            UnixSocketFile made = UnixSocketFile.prepare(place);
+            UnixSocketFile made = UnixSocketFile.prepare(address);
             socketFile = Optional.of(made);
             serve(limited(loops.bindAddress(made))
                     .channelFactory(loops.unixServerChannels(acceptLimiter))
@@ -113,16 +113,16 @@ final class AgentListeners {
                     .withChildOption(ChannelOption.SO_KEEPALIVE, null));
             made.publish();
         } catch (IOException e) {
-            throw new IOException("can't listen for gRPC on " + place + ": " + e.getMessage(), e);
+            throw new IOException("can't listen for gRPC on " + address + ": " + e.getMessage(), e);
         }
     }
 
-    private void listen(TcpListenAddress place) throws IOException {
+    private void listen(TcpListenAddress address) throws IOException {
         try {
-            serve(limited(place.address()).channelFactory(loops.tcpServerChannels(acceptLimiter)));
+            serve(limited(address.address()).channelFactory(loops.tcpServerChannels(acceptLimiter)));
             grpcPort = OptionalInt.of(servers.get(servers.size() - 1).getPort());
         } catch (IOException e) {
-            throw new IOException("can't listen for gRPC on " + place + ": " + e.getMessage(), e);
+            throw new IOException("can't listen for gRPC on " + address + ": " + e.getMessage(), e);
         }
     }
 
@@ -210,17 +210,17 @@ final class AgentListeners {
 
         private static final Attributes.Key<Boolean> WITHIN_LIMIT = Attributes.Key.create("has-room");
 
-        private final int most;
+        private final int max;
         private final AtomicInteger open = new AtomicInteger();
 
-        AgentConnectionLimiter(int most) {
-            this.most = most;
+        AgentConnectionLimiter(int max) {
+            this.max = max;
         }
 
         @Override
         public Attributes transportReady(Attributes attributes) {
             return attributes.toBuilder()
-                    .set(WITHIN_LIMIT, open.incrementAndGet() <= most)
+                    .set(WITHIN_LIMIT, open.incrementAndGet() <= max)
                     .build();
         }
 
@@ -235,7 +235,7 @@ final class AgentListeners {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             if (Boolean.FALSE.equals(call.getAttributes().get(WITHIN_LIMIT))) {
-                AgentErrors.reject(call, AgentErrors.limitReached("connections", "connections to the agent", most));
+                AgentErrors.reject(call, AgentErrors.limitReached("connections", "connections to the agent", max));
                 return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);

@@ -49,11 +49,11 @@ final class CallRouter extends HandlerRegistry {
      * The shared session has the permissions of the agent: calls with a credential of their own are forwarded instead.
      */
     private <Q, A> ServerMethodDefinition<Q, A> forAnonymousCallers(ServerMethodDefinition<Q, A> own) {
-        ServerCallHandler<Q, A> passing = handlerFor(own.getMethodDescriptor());
+        ServerCallHandler<Q, A> forwarding = handlerFor(own.getMethodDescriptor());
         return ServerMethodDefinition.create(
                 own.getMethodDescriptor(),
                 (call, headers) -> headers.containsKey(CallerHeaders.AUTHORIZATION)
-                        ? passing.startCall(call, headers)
+                        ? forwarding.startCall(call, headers)
                         : own.getServerCallHandler().startCall(call, headers));
     }
 
@@ -84,9 +84,9 @@ final class CallRouter extends HandlerRegistry {
         private boolean callerReadPending;
         private boolean nodeReadPending;
 
-        ProxiedCall(MethodDescriptor<Q, A> method, ServerCall<Q, A> down, Metadata headers) {
+        ProxiedCall(MethodDescriptor<Q, A> method, ServerCall<Q, A> callerCall, Metadata headers) {
             this.method = method;
-            this.callerCall = down;
+            this.callerCall = callerCall;
             this.headers = headers;
         }
 
@@ -97,7 +97,7 @@ final class CallRouter extends HandlerRegistry {
             Channel channel = headers.containsKey(CallerHeaders.AUTHORIZATION) ? node : upstream.withToken(node);
             ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadline(deadline));
             nodeCall = call;
-            call.start(new FromNode(node), headers);
+            call.start(new NodeCallListener(node), headers);
             call.request(1);
             if (halfClosed) {
                 call.halfClose();
@@ -159,17 +159,17 @@ final class CallRouter extends HandlerRegistry {
             }
         }
 
-        private final class FromNode extends ClientCall.Listener<A> {
+        private final class NodeCallListener extends ClientCall.Listener<A> {
 
             private final Channel node;
 
-            FromNode(Channel node) {
+            NodeCallListener(Channel node) {
                 this.node = node;
             }
 
             @Override
-            public void onHeaders(Metadata said) {
-                callerCall.sendHeaders(said);
+            public void onHeaders(Metadata headers) {
+                callerCall.sendHeaders(headers);
             }
 
             @Override

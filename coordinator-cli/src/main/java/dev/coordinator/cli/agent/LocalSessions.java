@@ -20,7 +20,7 @@ import java.util.Set;
  * Check-in streams from programs of this host to the agent. They end when the shared stream ends, so that their
  * instances check in at the next node, which then knows where to send nudges. Confined to the agent's event loop.
  */
-final class LocalSessions implements SharedSession.Listener {
+final class LocalSessions implements SharedSession.SessionEventListener {
 
     /** Maximum number of requests of one stream that wait for a response. */
     private static final int MAX_IN_FLIGHT = 256;
@@ -35,15 +35,15 @@ final class LocalSessions implements SharedSession.Listener {
 
     /** Handles a new stream; called by gRPC while it accepts the call. Thread-safe. */
     StreamObserver<SessionRequest> open(
-            ServerCallStreamObserver<SessionResponse> down, SharedSession shared, RenewalCompressor compressor) {
-        return new LocalSession(down, shared, compressor);
+            ServerCallStreamObserver<SessionResponse> caller, SharedSession shared, RenewalCompressor compressor) {
+        return new LocalSession(caller, shared, compressor);
     }
 
     @Override
     public void onNudge(Nudge nudge) {
-        LocalSession speaker = sessionByInstance.get(new InstanceRef(nudge.getPool(), nudge.getInstanceId()));
-        if (speaker != null) {
-            speaker.nudge(nudge);
+        LocalSession session = sessionByInstance.get(new InstanceRef(nudge.getPool(), nudge.getInstanceId()));
+        if (session != null) {
+            session.nudge(nudge);
         }
     }
 
@@ -63,15 +63,15 @@ final class LocalSessions implements SharedSession.Listener {
         private boolean closed;
 
         LocalSession(
-                ServerCallStreamObserver<SessionResponse> down, SharedSession shared, RenewalCompressor compressor) {
-            this.caller = down;
+                ServerCallStreamObserver<SessionResponse> caller, SharedSession shared, RenewalCompressor compressor) {
+            this.caller = caller;
             this.shared = shared;
             this.compressor = compressor;
-            down.disableAutoRequest();
-            down.setOnReadyHandler(() -> loop.execute(this::requestMore));
-            down.setOnCancelHandler(() -> loop.execute(this::close));
+            caller.disableAutoRequest();
+            caller.setOnReadyHandler(() -> loop.execute(this::requestMore));
+            caller.setOnCancelHandler(() -> loop.execute(this::close));
             loop.execute(() -> open.add(this));
-            down.request(MAX_IN_FLIGHT);
+            caller.request(MAX_IN_FLIGHT);
         }
 
         @Override
@@ -104,7 +104,7 @@ final class LocalSessions implements SharedSession.Listener {
             // Registered before it is sent, because a rejection arrives at once.
             inFlight.put(id, new PendingRequest(request, response -> {}));
             PendingRequest pending = send(id, request);
-            inFlight.computeIfPresent(id, (same, place) -> pending);
+            inFlight.computeIfPresent(id, (same, placeholder) -> pending);
         }
 
         private PendingRequest send(long id, SessionRequest request) {

@@ -30,34 +30,34 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
     private final UpstreamConnection upstream;
     private final EventLoop loop;
     private final LongPolls longPolls = new LongPolls(this);
-    private final Map<String, Watch> watches = new HashMap<>();
+    private final Map<String, PoolWatch> watches = new HashMap<>();
 
     PoolWatches(UpstreamConnection upstream, EventLoop loop) {
         this.upstream = upstream;
         this.loop = loop;
     }
 
-    LongPolls waiters() {
+    LongPolls longPolls() {
         return longPolls;
     }
 
     @Override
     public void firstLongPoll(String pool) {
-        loop.execute(() -> watches.computeIfAbsent(pool, Watch::new).keepOpen());
+        loop.execute(() -> watches.computeIfAbsent(pool, PoolWatch::new).keepOpen());
     }
 
     @Override
     public void lastLongPollEnded(String pool) {
-        loop.execute(() -> Optional.ofNullable(watches.get(pool)).ifPresent(Watch::closeLater));
+        loop.execute(() -> Optional.ofNullable(watches.get(pool)).ifPresent(PoolWatch::closeLater));
     }
 
-    private final class Watch extends ClientCall.Listener<WatchResponse> {
+    private final class PoolWatch extends ClientCall.Listener<WatchResponse> {
 
         private final String pool;
         private Optional<ClientCall<WatchRequest, WatchResponse>> call = Optional.empty();
         private Optional<Future<?>> end = Optional.empty();
 
-        Watch(String pool) {
+        PoolWatch(String pool) {
             this.pool = pool;
             open();
         }

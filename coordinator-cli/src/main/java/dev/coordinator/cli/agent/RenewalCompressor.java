@@ -47,29 +47,29 @@ final class RenewalCompressor {
     }
 
     /** Sends a check-in, as a renewal if possible. */
-    PendingRequest send(CheckInRequest request, Consumer<SessionResponse> answer) {
+    PendingRequest send(CheckInRequest request, Consumer<SessionResponse> onResponse) {
         FullCheckIn known = byInstanceRef.get(InstanceRef.of(request));
         if (known == null
                 || known.handle == 0
                 || needsFullCheckIn(request)
                 || !withoutPerRequestFields(request).equals(known.request)) {
-            return sendFull(request, answer);
+            return sendFull(request, onResponse);
         }
-        return sendRenewal(request, known.handle, answer);
+        return sendRenewal(request, known.handle, onResponse);
     }
 
-    PendingRequest sendFull(CheckInRequest request, Consumer<SessionResponse> answer) {
+    PendingRequest sendFull(CheckInRequest request, Consumer<SessionResponse> onResponse) {
         FullCheckIn full = new FullCheckIn(withoutPerRequestFields(request));
         remember(InstanceRef.of(request), full);
         return submit(new PendingRequest(
                 SessionRequest.newBuilder().setCheckIn(request).build(), response -> {
                     recordHandle(InstanceRef.of(request), full, response);
-                    answer.accept(response);
+                    onResponse.accept(response);
                 }));
     }
 
     /** Sends a renewal. If its handle is unknown, it was not applied, and the full check-in is sent. */
-    private PendingRequest sendRenewal(CheckInRequest request, long handle, Consumer<SessionResponse> answer) {
+    private PendingRequest sendRenewal(CheckInRequest request, long handle, Consumer<SessionResponse> onResponse) {
         Renewal.Builder renewal = Renewal.newBuilder()
                 .setHandle(handle)
                 .setSeq(request.getSeq())
@@ -80,9 +80,9 @@ final class RenewalCompressor {
         return submit(new PendingRequest(
                 SessionRequest.newBuilder().setRenewal(renewal).build(), response -> {
                     if (response.getError().getCode() == Code.NOT_FOUND_VALUE) {
-                        sendFull(request, answer);
+                        sendFull(request, onResponse);
                     } else {
-                        answer.accept(response);
+                        onResponse.accept(response);
                     }
                 }));
     }

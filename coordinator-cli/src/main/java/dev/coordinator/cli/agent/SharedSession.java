@@ -29,7 +29,7 @@ final class SharedSession {
     static final int MAX_WAITING = 4096;
 
     /** Listener for events that concern the streams of local clients. */
-    interface Listener {
+    interface SessionEventListener {
 
         void onNudge(Nudge nudge);
 
@@ -39,17 +39,18 @@ final class SharedSession {
 
     private final UpstreamConnection upstream;
     private final EventLoop loop;
-    private final Listener listener;
+    private final SessionEventListener listener;
     private final Deque<PendingRequest> unsent = new ArrayDeque<>();
-    private Optional<Stream> stream = Optional.empty();
+    private Optional<NodeStream> stream = Optional.empty();
     private int unanswered;
     private long lastId;
 
-    SharedSession(UpstreamConnection upstream, EventLoop loop, Listener listener) {
+    SharedSession(UpstreamConnection upstream, EventLoop loop, SessionEventListener listener) {
         this.upstream = upstream;
         this.loop = loop;
         this.listener = listener;
-        Future<?> unused = loop.scheduleWithFixedDelay(() -> stream.ifPresent(Stream::tick), 1, 1, TimeUnit.SECONDS);
+        Future<?> unused =
+                loop.scheduleWithFixedDelay(() -> stream.ifPresent(NodeStream::tick), 1, 1, TimeUnit.SECONDS);
     }
 
     void send(PendingRequest pending) {
@@ -68,7 +69,7 @@ final class SharedSession {
     private void open() {
         upstream.connect(
                 channel -> {
-                    Stream opened = new Stream(channel);
+                    NodeStream opened = new NodeStream(channel);
                     stream = Optional.of(opened);
                     drainUnsent().forEach(opened::send);
                 },
@@ -82,11 +83,11 @@ final class SharedSession {
     }
 
     void close() {
-        stream.ifPresent(Stream::leave);
+        stream.ifPresent(NodeStream::abandon);
     }
 
     /** Stream to one node. After it was abandoned, it still delivers pending responses. */
-    private final class Stream implements StreamObserver<SessionResponse> {
+    private final class NodeStream implements StreamObserver<SessionResponse> {
 
         private final Channel channel;
         private final StreamObserver<SessionRequest> requests;
@@ -94,7 +95,7 @@ final class SharedSession {
         private boolean ended;
         private long silentSinceNanos;
 
-        Stream(Channel channel) {
+        NodeStream(Channel channel) {
             this.channel = channel;
             this.requests =
                     LeaseServiceGrpc.newStub(upstream.withToken(channel)).session(this);
@@ -118,11 +119,11 @@ final class SharedSession {
             boolean isSilent =
                     !sent.isEmpty() && System.nanoTime() - silentSinceNanos > UpstreamConnection.NODE_TIMEOUT_NANOS;
             if (isSilent || !upstream.isCurrent(channel)) {
-                leave();
+                abandon();
             }
         }
 
-        void leave() {
+        void abandon() {
             if (stream.filter(this::equals).isPresent()) {
                 stream = Optional.empty();
                 requests.onCompleted();
@@ -153,9 +154,9 @@ final class SharedSession {
 
         @Override
         public void onError(Throwable failure) {
-            Status said = StatusProto.fromThrowable(failure);
-            boolean isGone = said == null || said.getCode() == Code.UNAVAILABLE_VALUE;
-            loop.execute(() -> end(isGone ? AgentErrors.outcomeUnknown() : said));
+            Status status = StatusProto.fromThrowable(failure);
+            boolean isGone = status == null || status.getCode() == Code.UNAVAILABLE_VALUE;
+            loop.execute(() -> end(isGone ? AgentErrors.outcomeUnknown() : status));
         }
 
         @Override
@@ -201,11 +202,11 @@ final class SharedSession {
          * Creates a pending request.
          *
          * @param request its id is replaced
-         * @param answer called at most once, on the agent's event loop
+         * @param onResponse called at most once, on the agent's event loop
          */
-        PendingRequest(SessionRequest request, Consumer<SessionResponse> answer) {
+        PendingRequest(SessionRequest request, Consumer<SessionResponse> onResponse) {
             this.request = request;
-            this.complete = answer;
+            this.complete = onResponse;
         }
 
         SessionRequest request(long id) {

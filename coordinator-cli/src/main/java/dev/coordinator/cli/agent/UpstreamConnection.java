@@ -45,7 +45,7 @@ final class UpstreamConnection {
     static final long NODE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final List<Endpoint> endpoints;
-    private final Function<Endpoint, ManagedChannel> dialer;
+    private final Function<Endpoint, ManagedChannel> channelFactory;
     private final Optional<ClientToken> token;
     private final EventLoop loop;
     private final Duration timeout;
@@ -61,9 +61,9 @@ final class UpstreamConnection {
     private String lastReport = "";
 
     /** @param reporter receives a message whenever the connected node changes, or no node can be reached */
-    UpstreamConnection(Agent.Upstream config, EventLoop loop, Consumer<String> reporter) {
+    UpstreamConnection(Agent.UpstreamConfig config, EventLoop loop, Consumer<String> reporter) {
         this.endpoints = List.copyOf(config.endpoints());
-        this.dialer = config.dialer();
+        this.channelFactory = config.channelFactory();
         this.token = config.token();
         this.timeout = config.timeout();
         this.loop = loop;
@@ -108,7 +108,7 @@ final class UpstreamConnection {
             notifyCallbacks(callback -> callback.onUnavailable().accept(AgentErrors.noCoordinator(why)));
             return;
         }
-        ManagedChannel channel = dialer.apply(endpoint());
+        ManagedChannel channel = channelFactory.apply(endpoint());
         connecting = Optional.of(channel);
         Future<?> tooLong = loop.schedule(
                 () -> giveUp(channel, "no response in time"),
@@ -170,10 +170,10 @@ final class UpstreamConnection {
                 });
     }
 
-    private void notifyCallbacks(Consumer<ConnectionCallback> word) {
+    private void notifyCallbacks(Consumer<ConnectionCallback> action) {
         List<ConnectionCallback> all = List.copyOf(callbacks);
         callbacks.clear();
-        all.forEach(word);
+        all.forEach(action);
     }
 
     /**
@@ -220,10 +220,10 @@ final class UpstreamConnection {
         return all;
     }
 
-    private void report(String news) {
-        if (!news.equals(lastReport) && !closed) {
-            lastReport = news;
-            reporter.accept(news);
+    private void report(String message) {
+        if (!message.equals(lastReport) && !closed) {
+            lastReport = message;
+            reporter.accept(message);
         }
     }
 

@@ -4,9 +4,9 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.v1.BackupHeader;
 import java.io.IOException;
@@ -72,8 +72,8 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         List<String> lines(VerifiedBackup backup) {
-            List<String> lines = new ArrayList<>(context.screen().lines(SanitizedText.of(file + " is valid.")));
-            lines.addAll(backup.describe(context.zone()).lines(context.screen()));
+            List<String> lines = new ArrayList<>(context.layout().lines(SanitizedText.of(file + " is valid.")));
+            lines.addAll(backup.describe(context.zone()).lines(context.layout()));
             return lines;
         }
     }
@@ -106,14 +106,14 @@ public final class BackupCommand extends CommandGroup {
                 return Stream.of(line);
             }
             int indent = line.matches("\\d\\. .*") ? "1. ".length() : 0;
-            return context.screen().hanging(line.substring(0, indent), line.substring(indent), Style.PLAIN).stream();
+            return context.layout().hanging(line.substring(0, indent), line.substring(indent), Style.PLAIN).stream();
         }
 
         private List<String> instructions(BackupHeader header) {
             return List.of(
                     file + " is valid.",
                     "It contains " + VerifiedBackup.summary(header) + ", saved "
-                            + Words.timestamp(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
+                            + Formats.timestamp(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
                     "",
                     "1. Stop every node of cluster " + header.getClusterId()
                             + ", and make sure that none is started again.",

@@ -7,7 +7,7 @@ import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.SaveBackupRequest;
@@ -62,7 +62,7 @@ public final class BackupSaveCommand extends CliCommand {
             progress.clear();
             printResult(saved);
             return ExitStatus.OK.code();
-        } catch (FileAlreadyExistsException there) {
+        } catch (FileAlreadyExistsException exists) {
             context.printError(file
                     + (Files.isDirectory(file)
                             ? " is a directory; choose a file name."
@@ -79,13 +79,13 @@ public final class BackupSaveCommand extends CliCommand {
     }
 
     private VerifiedBackup save(ClusterClient cluster, ProgressBar progress) throws IOException {
-        SaveBackupRequest question = SaveBackupRequest.newBuilder()
+        SaveBackupRequest request = SaveBackupRequest.newBuilder()
                 .setConsistency(read.consistency())
                 .build();
         try (PartialFile partial = new PartialFile(file, force)) {
             context.interrupts().onInterrupt(() -> closeQuietly(partial));
             cluster.readStream(
-                    BackupServiceGrpc.getSaveBackupMethod(), question, () -> new BackupWriter(partial, progress));
+                    BackupServiceGrpc.getSaveBackupMethod(), request, () -> new BackupWriter(partial, progress));
             partial.sync();
             VerifiedBackup whole = VerifiedBackup.verify(partial.path());
             partial.moveToTarget();
@@ -106,7 +106,7 @@ public final class BackupSaveCommand extends CliCommand {
     private void printResult(VerifiedBackup saved) {
         context.printResult(saved.header(), () -> {
             context.printWrapped("Saved and verified " + file + ".");
-            context.print(saved.describe(context.zone()).lines(context.screen()));
+            context.print(saved.describe(context.zone()).lines(context.layout()));
         });
     }
 
@@ -141,7 +141,7 @@ public final class BackupSaveCommand extends CliCommand {
             progress.update(
                     (double) piece.getPoolsSent()
                             / Math.max(1, validator.header().getPools()),
-                    Words.bytes(bytes));
+                    Formats.bytes(bytes));
         }
     }
 

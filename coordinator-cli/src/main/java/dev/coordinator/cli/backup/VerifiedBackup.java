@@ -4,10 +4,10 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
@@ -53,19 +53,19 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
     KeyValueList describe(ZoneId zone) {
         return new KeyValueList()
                 .add("Cluster", header.getClusterId())
-                .add("Saved", Words.timestamp(header.getSavedTime(), zone) + " by " + header.getNodeId())
+                .add("Saved", Formats.timestamp(header.getSavedTime(), zone) + " by " + header.getNodeId())
                 .add(
                         "Contains",
                         source(header.getSource()),
                         header.getSource() == BackupSource.BACKUP_SOURCE_QUORUM ? Style.GOOD : Style.WARNING)
                 .add("Log", "entry " + Long.toUnsignedString(header.getLogIndex()) + ", term " + header.getTerm())
-                .add("Newest entry", Words.timestamp(header.getNewestTime(), zone))
+                .add("Newest entry", Formats.timestamp(header.getNewestTime(), zone))
                 .add("Cluster time", HumanDuration.rough(header.getClusterTimeMs()))
                 .add("Pools", Long.toUnsignedString(header.getPools()))
                 .add("Instances", Long.toUnsignedString(header.getInstances()))
                 .add("Highest epoch", Long.toUnsignedString(header.getHighestEpoch()))
                 .add("Release", header.getVersion())
-                .add("Size", Words.bytes(size));
+                .add("Size", Formats.bytes(size));
     }
 
     private static String source(BackupSource source) {
@@ -80,7 +80,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
     /** Returns a clause such as "entry 12 of cluster c, 2 pools, ...". */
     static String summary(BackupHeader header) {
         return "entry " + Long.toUnsignedString(header.getLogIndex()) + " of cluster " + header.getClusterId() + ", "
-                + Words.count(header.getPools(), "pool") + ", " + Words.count(header.getInstances(), "instance")
+                + Formats.count(header.getPools(), "pool") + ", " + Formats.count(header.getInstances(), "instance")
                 + ", highest epoch " + Long.toUnsignedString(header.getHighestEpoch());
     }
 

@@ -8,7 +8,7 @@ import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,9 +85,9 @@ public final class BenchCommand extends CommandGroup {
                     load.usedConnections(), load.simulatedInstances(environment.prefix()), clientFactory)) {
                 environment.onStop(generator::stop);
                 Measurement measurement = new Measurement(environment);
-                String what = "First check-ins of " + Words.count(load.pools, "pool") + " of "
-                        + Words.count(load.instances, "instance") + ", " + load.inFlight + " in flight over "
-                        + Words.count(load.usedConnections(), "connection");
+                String what = "First check-ins of " + Formats.count(load.pools, "pool") + " of "
+                        + Formats.count(load.instances, "instance") + ", " + load.inFlight + " in flight over "
+                        + Formats.count(load.usedConnections(), "connection");
                 return measurement.measure(
                         what,
                         "registration",

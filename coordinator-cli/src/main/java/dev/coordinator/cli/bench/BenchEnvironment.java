@@ -9,7 +9,7 @@ import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class BenchEnvironment {
     }
 
     @FunctionalInterface
-    interface Bench {
+    interface Workload {
         BenchReport measure(BenchEnvironment environment);
     }
 
@@ -50,7 +50,7 @@ final class BenchEnvironment {
      *
      * @param amongOthers whether the cluster may have other pools
      */
-    static ExitStatus run(CommandContext context, boolean amongOthers, Bench bench) {
+    static ExitStatus run(CommandContext context, boolean amongOthers, Workload bench) {
         try (ClusterClient cluster = context.clusterClient()) {
             BenchPools pools = new BenchPools(cluster, context.userAtHost());
             Optional<String> foreign = amongOthers ? Optional.empty() : pools.findForeign();
@@ -66,11 +66,11 @@ final class BenchEnvironment {
         }
     }
 
-    private ExitStatus run(Bench bench, BenchPools pools) {
+    private ExitStatus run(Workload bench, BenchPools pools) {
         try {
             BenchReport report = bench.measure(this);
             progress.clear();
-            context.printResult(report.json(), report.lines(context.screen()));
+            context.printResult(report.json(), report.lines(context.layout()));
             return report.latencyRecorder().responses() == 0 ? ExitStatus.FAILED : ExitStatus.OK;
         } catch (BenchException failure) {
             progress.clear();
@@ -95,14 +95,14 @@ final class BenchEnvironment {
 
     /** Deletes the benchmark pools with this prefix; returns how many remain. */
     static int deletePools(CommandContext context, BenchPools pools, String prefix, ProgressBar progress) {
-        int there = pools.names(prefix).size();
-        int left = there == 0
+        int total = pools.names(prefix).size();
+        int left = total == 0
                 ? 0
-                : pools.delete(prefix, gone -> progress.update((double) gone / there, "deleting the pools"));
+                : pools.delete(prefix, gone -> progress.update((double) gone / total, "deleting the pools"));
         progress.clear();
         if (left > 0) {
             context.printError(
-                    Words.count(left, "pool") + " could not be deleted. Try again with 'coordctl bench clean'.");
+                    Formats.count(left, "pool") + " could not be deleted. Try again with 'coordctl bench clean'.");
         }
         return left;
     }
@@ -143,11 +143,11 @@ final class BenchEnvironment {
 
     /** Endpoints of the selected nodes; at least one. */
     List<Endpoint> endpoints(NodeSelection nodes) {
-        List<Endpoint> meant = nodes.select(ClusterStatus.collect(cluster));
-        if (meant.isEmpty()) {
+        List<Endpoint> selected = nodes.select(ClusterStatus.collect(cluster));
+        if (selected.isEmpty()) {
             throw new UsageException("--through " + nodes + ": no such node responds.");
         }
-        return meant;
+        return selected;
     }
 
     /** Exception for a benchmark that could not be run; the message is for people. */
@@ -172,9 +172,9 @@ final class BenchEnvironment {
         /**
          * Runs the load and returns the report.
          *
-         * @param atMost maximum time that counts; after that, only the last responses are awaited
+         * @param timeout maximum time that counts; after that, only the last responses are awaited
          */
-        BenchReport measure(String what, String noun, Duration atMost, Supplier<LatencyRecorder> work) {
+        BenchReport measure(String what, String noun, Duration timeout, Supplier<LatencyRecorder> work) {
             List<NodeUsage> before = NodeUsage.read(environment.cluster());
             Duration ownBefore = ownCpu();
             long begin = System.nanoTime();
@@ -182,23 +182,23 @@ final class BenchEnvironment {
             Duration passed = Duration.ofNanos(System.nanoTime() - begin);
             Duration own = ownCpu().minus(ownBefore);
             List<NodeUsage> uses = NodeUsage.between(before, NodeUsage.read(environment.cluster()));
-            return new BenchReport(what, noun, passed.compareTo(atMost) < 0 ? passed : atMost, latencies, uses, own);
+            return new BenchReport(what, noun, passed.compareTo(timeout) < 0 ? passed : timeout, latencies, uses, own);
         }
 
         /** Progress of a phase with a duration: the elapsed part, and the responses per second. */
-        LongConsumer rateProgress(Duration length, String words) {
+        LongConsumer rateProgress(Duration length, String label) {
             long begin = System.nanoTime();
-            return answers -> {
+            return responses -> {
                 double passed = System.nanoTime() - begin;
                 environment
                         .progress()
-                        .update(passed / length.toNanos(), (long) (answers / (passed / 1e9)) + " " + words);
+                        .update(passed / length.toNanos(), (long) (responses / (passed / 1e9)) + " " + label);
             };
         }
 
         /** Progress of a phase with a known number of responses. */
-        LongConsumer countProgress(long all, String words) {
-            return done -> environment.progress().update((double) done / all, done + " of " + all + " " + words);
+        LongConsumer countProgress(long all, String label) {
+            return done -> environment.progress().update((double) done / all, done + " of " + all + " " + label);
         }
 
         private static Duration ownCpu() {

@@ -64,7 +64,7 @@ final class BenchPools {
     }
 
     /** Keeps only the names of each page, because there may be half a million pools. */
-    private List<String> find(String prefix, Predicate<Pool> wanted, int most) {
+    private List<String> find(String prefix, Predicate<Pool> wanted, int max) {
         List<String> found = new ArrayList<>();
         String token = "";
         do {
@@ -78,7 +78,7 @@ final class BenchPools {
                             .build());
             page.getPoolsList().stream().filter(wanted).map(Pool::getName).forEach(found::add);
             token = page.getNextPageToken();
-        } while (!token.isEmpty() && found.size() < most);
+        } while (!token.isEmpty() && found.size() < max);
         return found;
     }
 
@@ -110,9 +110,9 @@ final class BenchPools {
     }
 
     private int delete(ManagedChannel channel, List<String> pools) {
-        List<ListenableFuture<DeletePoolResponse>> answers = new ArrayList<>();
+        List<ListenableFuture<DeletePoolResponse>> responses = new ArrayList<>();
         for (String pool : pools) {
-            answers.add(ClientCalls.futureUnaryCall(
+            responses.add(ClientCalls.futureUnaryCall(
                     channel.newCall(
                             PoolOperationsServiceGrpc.getDeletePoolMethod(),
                             CallOptions.DEFAULT.withDeadlineAfter(
@@ -123,18 +123,18 @@ final class BenchPools {
                             .setComment("end of a benchmark")
                             .build()));
         }
-        return Math.toIntExact(answers.stream().filter(BenchPools::isGone).count());
+        return Math.toIntExact(responses.stream().filter(BenchPools::isGone).count());
     }
 
     /** Whether the pool is deleted. Missing permission is an error; other failures are retried. */
-    private static boolean isGone(ListenableFuture<DeletePoolResponse> answer) {
+    private static boolean isGone(ListenableFuture<DeletePoolResponse> response) {
         try {
-            Futures.getChecked(answer, ExecutionException.class);
+            Futures.getChecked(response, ExecutionException.class);
             return true;
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof StatusRuntimeException refused
-                    && refused.getStatus().getCode() == Code.PERMISSION_DENIED) {
-                throw refused;
+            if (failed.getCause() instanceof StatusRuntimeException rejected
+                    && rejected.getStatus().getCode() == Code.PERMISSION_DENIED) {
+                throw rejected;
             }
             return false;
         }

@@ -8,12 +8,12 @@ import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.CallResult;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetMetricsRequest;
@@ -59,26 +59,26 @@ record BenchReport(
         return Math.max(1, duration.toNanos()) / 1e9;
     }
 
-    List<String> lines(Screen screen) {
-        List<String> lines = new ArrayList<>(screen.lines(what + "."));
-        lines.addAll(screen.lines(String.format(
+    List<String> lines(TextLayout layout) {
+        List<String> lines = new ArrayList<>(layout.lines(what + "."));
+        lines.addAll(layout.lines(String.format(
                 Locale.ROOT,
                 "%.0f %ss/s: %s in %s, %s.",
                 perSecond(),
                 noun,
-                Words.count(latencyRecorder.responses(), noun),
+                Formats.count(latencyRecorder.responses(), noun),
                 HumanDuration.rough(time.toMillis()),
                 latencyRecorder.failed() == 0 ? "none failed" : latencyRecorder.failed() + " failed")));
         latencyRecorder.failures().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))
-                .forEach(failure -> lines.addAll(screen.lines("  " + failure.getValue() + " x " + failure.getKey())));
+                .forEach(failure -> lines.addAll(layout.lines("  " + failure.getValue() + " x " + failure.getKey())));
         lines.add("");
-        lines.addAll(latencies().lines(screen));
+        lines.addAll(latencies().lines(layout));
         if (!nodes.isEmpty()) {
             lines.add("");
-            lines.addAll(nodeUsages().lines(screen));
+            lines.addAll(nodeUsages().lines(layout));
         }
-        lines.addAll(screen.lines("coordctl itself used " + cpuPercent(ownCpu.toNanos() / 1e9) + " of a processor."));
+        lines.addAll(layout.lines("coordctl itself used " + cpuPercent(ownCpu.toNanos() / 1e9) + " of a processor."));
         return lines;
     }
 
@@ -106,7 +106,7 @@ record BenchReport(
                 .add(
                         "CPU PER " + noun.toUpperCase(Locale.ROOT),
                         node -> String.format(Locale.ROOT, "%.1fus", cpuMicros(node)))
-                .add("MEMORY", node -> Words.bytes((long) node.residentBytes()))
+                .add("MEMORY", node -> Formats.bytes((long) node.residentBytes()))
                 .add(
                         "GROUP",
                         node -> node.groups() > 0

@@ -7,8 +7,8 @@ import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import java.time.Duration;
@@ -102,7 +102,7 @@ public final class CheckInBenchCommand extends CliCommand {
                     .flatMap(text -> Endpoint.parseAll(text).stream())
                     .map(TcpEndpoint.class::cast)
                     .toList();
-        } catch (IllegalArgumentException | ClassCastException unfit) {
+        } catch (IllegalArgumentException | ClassCastException invalid) {
             throw new UsageException("--http must be a list of HOST:PORT,..., not " + http + ".");
         }
     }
@@ -142,11 +142,12 @@ public final class CheckInBenchCommand extends CliCommand {
     }
 
     private String describe(int connections) {
-        return "Check-ins by " + callStyle + " over " + Words.count(connections, "connection") + ", "
+        return "Check-ins by " + callStyle + " over " + Formats.count(connections, "connection") + ", "
                 + (rate == 0
                         ? load.inFlight + " in flight"
                         : rate + " per second, at most " + load.inFlight + " in flight")
-                + ", " + Words.count(load.pools, "pool") + " of " + Words.count(load.instances, "instance") + ", for "
+                + ", " + Formats.count(load.pools, "pool") + " of " + Formats.count(load.instances, "instance")
+                + ", for "
                 + HumanDuration.exact(duration.toMillis());
     }
 }

@@ -76,15 +76,15 @@ interface CheckInClient {
         LoadGenerator.ClientFactory clientFactory(
                 BenchEnvironment environment, List<TcpEndpoint> ports, NodeSelection nodeSelection) {
             if (this == http) {
-                return (lane, loop, listener) -> new HttpCheckInClient(
-                        ports.get(lane % ports.size()),
+                return (worker, loop, listener) -> new HttpCheckInClient(
+                        ports.get(worker % ports.size()),
                         environment.commandContext().token(),
                         loop,
                         listener);
             }
             List<Endpoint> nodes = environment.endpoints(nodeSelection);
-            return (lane, loop, listener) -> {
-                var channel = environment.cluster().openChannel(nodes.get(lane % nodes.size()), loop);
+            return (worker, loop, listener) -> {
+                var channel = environment.cluster().openChannel(nodes.get(worker % nodes.size()), loop);
                 return this == session
                         ? new SessionCheckInClient(channel, loop, listener)
                         : new UnaryCheckInClient(channel, loop, listener);
@@ -207,8 +207,8 @@ interface CheckInClient {
                     instance.checkIn(),
                     new StreamObserver<CheckInResponse>() {
                         @Override
-                        public void onNext(CheckInResponse answer) {
-                            instance.applyResponse(answer);
+                        public void onNext(CheckInResponse response) {
+                            instance.applyResponse(response);
                         }
 
                         @Override
@@ -236,7 +236,7 @@ interface CheckInClient {
      */
     final class HttpCheckInClient implements CheckInClient {
 
-        private static final int MAX_BYTES_IN_AN_ANSWER = 1 << 20;
+        private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
         private final TcpEndpoint endpoint;
         private final Optional<ClientToken> token;
@@ -281,7 +281,7 @@ interface CheckInClient {
                             channel.pipeline()
                                     .addLast(
                                             new HttpClientCodec(),
-                                            new HttpObjectAggregator(MAX_BYTES_IN_AN_ANSWER),
+                                            new HttpObjectAggregator(MAX_RESPONSE_BYTES),
                                             new HttpResponseHandler());
                         }
                     })
@@ -295,7 +295,8 @@ interface CheckInClient {
                     "/v1/pools/" + instance.pool() + "/instances/" + instance.instance() + ":checkIn",
                     Unpooled.EMPTY_BUFFER);
             request.headers().set(HttpHeaderNames.HOST, endpoint.toString()).set(HttpHeaderNames.CONTENT_LENGTH, 0);
-            token.ifPresent(shown -> request.headers().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + shown.get()));
+            token.ifPresent(
+                    credential -> request.headers().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + credential.get()));
             var unused = open.writeAndFlush(request, open.voidPromise());
         }
 

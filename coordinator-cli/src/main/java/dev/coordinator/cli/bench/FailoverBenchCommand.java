@@ -6,7 +6,7 @@ import dev.coordinator.cli.bench.FailoverBenchCommand.FailoverLatencyBenchmark.F
 import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
@@ -83,7 +83,7 @@ public final class FailoverBenchCommand extends CliCommand {
                 + (trigger == FailoverTrigger.switchover
                         ? "a switchover"
                         : trigger == FailoverTrigger.death ? "a death" : "a resignation")
-                + ", until the next primary is notified, " + Words.count(moves, "time");
+                + ", until the next primary is notified, " + Formats.count(moves, "time");
         try (FailoverLatencyBenchmark benchmark = new FailoverLatencyBenchmark(environment, trigger, moves)) {
             environment.onStop(benchmark::stop);
             return new Measurement(environment).measure(what, "failover", Duration.ofDays(1), benchmark::run);
@@ -93,7 +93,7 @@ public final class FailoverBenchCommand extends CliCommand {
     /** Failover benchmark: replaces primaries and measures how long it takes until the next one is notified. */
     static final class FailoverLatencyBenchmark implements AutoCloseable {
 
-        private static final Duration PATIENCE = Duration.ofSeconds(15);
+        private static final Duration TIMEOUT = Duration.ofSeconds(15);
         private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
         private static final Duration MOVE_INTERVAL = Duration.ofMillis(20);
         private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -143,7 +143,7 @@ public final class FailoverBenchCommand extends CliCommand {
                 FailoverPool failoverPool = pool(pool);
                 failoverPool.join(one, "a");
                 primaries.add(failoverPool
-                        .awaitPrimary(PATIENCE)
+                        .awaitPrimary(TIMEOUT)
                         .orElseThrow(() -> new BenchException("No instance became primary of a new pool within 15s."))
                         .instance());
                 failoverPool.join(other, "b");
@@ -155,7 +155,7 @@ public final class FailoverBenchCommand extends CliCommand {
                 cancellation.sleep(MOVE_INTERVAL);
                 long begin = System.nanoTime();
                 begin(pools.get(pool), primaries.get(pool));
-                Optional<FailoverPool.PrimaryNotified> next = pools.get(pool).awaitPrimary(PATIENCE);
+                Optional<FailoverPool.PrimaryNotified> next = pools.get(pool).awaitPrimary(TIMEOUT);
                 next.ifPresent(primaryNotified -> primaries.set(pool, primaryNotified.instance()));
                 recordFailover(begin, next);
             }
@@ -181,7 +181,7 @@ public final class FailoverBenchCommand extends CliCommand {
          * Deaths, each in its own pool, a few at a time: the primary checks in once, then only the standby continues.
          */
         private void runDeaths() {
-            Deque<Death> dying = new ArrayDeque<>();
+            Deque<DeadPrimary> dying = new ArrayDeque<>();
             for (int move = 0; move < moves && !cancellation.isCancelled(); move++) {
                 dying.add(begin(pool(move)));
                 if (dying.size() == POOLS) {
@@ -194,11 +194,11 @@ public final class FailoverBenchCommand extends CliCommand {
         }
 
         /** @param endNanos end of its lease, at most one commit early, by {@link System#nanoTime} */
-        private record Death(FailoverPool failoverPool, long endNanos) {}
+        private record DeadPrimary(FailoverPool failoverPool, long endNanos) {}
 
-        private Death begin(FailoverPool failoverPool) {
-            long composed = System.nanoTime();
-            CheckInResponse answer = environment
+        private DeadPrimary begin(FailoverPool failoverPool) {
+            long sentNanos = System.nanoTime();
+            CheckInResponse response = environment
                     .cluster()
                     .read(
                             LeaseServiceGrpc.getCheckInMethod(),
@@ -206,16 +206,16 @@ public final class FailoverBenchCommand extends CliCommand {
                                     .setPool(failoverPool.pool())
                                     .setInstanceId(DEAD)
                                     .build());
-            if (answer.getRole() != Role.ROLE_PRIMARY) {
+            if (response.getRole() != Role.ROLE_PRIMARY) {
                 throw new BenchException("The first instance of a new pool did not become primary.");
             }
             failoverPool.join(one, "standby");
             cancellation.sleep(MOVE_INTERVAL);
-            return new Death(failoverPool, composed + TTL.toNanos());
+            return new DeadPrimary(failoverPool, sentNanos + TTL.toNanos());
         }
 
-        private void await(Death death) {
-            recordFailover(death.endNanos, death.failoverPool.awaitPrimary(PATIENCE));
+        private void await(DeadPrimary death) {
+            recordFailover(death.endNanos, death.failoverPool.awaitPrimary(TIMEOUT));
         }
 
         /**
@@ -251,7 +251,7 @@ public final class FailoverBenchCommand extends CliCommand {
         }
 
         private void awaitRegistration(FailoverPool failoverPool) {
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             while (!failoverPool.areAllRegistered()) {
                 if (System.nanoTime() - end > 0 || cancellation.isCancelled()) {
                     throw new BenchException("The instances of a new pool could not register.");
@@ -309,9 +309,9 @@ public final class FailoverBenchCommand extends CliCommand {
             }
 
             /** Waits for the next primary; empty if there is none in this time. */
-            Optional<PrimaryNotified> awaitPrimary(Duration atMost) {
+            Optional<PrimaryNotified> awaitPrimary(Duration timeout) {
                 try {
-                    return Optional.ofNullable(notifications.poll(atMost.toNanos(), TimeUnit.NANOSECONDS));
+                    return Optional.ofNullable(notifications.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return Optional.empty();
@@ -320,7 +320,7 @@ public final class FailoverBenchCommand extends CliCommand {
 
             /** Whether all instances are registered, so that any of them can become primary. */
             boolean areAllRegistered() {
-                return List.copyOf(members.values()).stream().allMatch(Membership::isSeated);
+                return List.copyOf(members.values()).stream().allMatch(Membership::isRegistered);
             }
 
             void resign(String instance) {

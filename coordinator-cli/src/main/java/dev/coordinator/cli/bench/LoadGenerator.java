@@ -35,19 +35,19 @@ final class LoadGenerator implements AutoCloseable {
     /** Factory for the client of each connection. */
     @FunctionalInterface
     interface ClientFactory {
-        CheckInClient create(int lane, EventLoop loop, CheckInClient.ResponseListener listener);
+        CheckInClient create(int worker, EventLoop loop, CheckInClient.ResponseListener listener);
     }
 
     /** Distributes the instances among the connections. */
     LoadGenerator(int connections, List<SimulatedInstance> instances, ClientFactory clientFactory) {
         for (int number = 0; number < connections; number++) {
-            int lane = number;
+            int worker = number;
             List<SimulatedInstance> own = new ArrayList<>();
-            for (int instance = lane; instance < instances.size(); instance += connections) {
+            for (int instance = worker; instance < instances.size(); instance += connections) {
                 own.add(instances.get(instance));
             }
             EventLoop loop = loops.next();
-            loadWorkers.add(new LoadWorker(loop, listener -> clientFactory.create(lane, loop, listener), own));
+            loadWorkers.add(new LoadWorker(loop, listener -> clientFactory.create(worker, loop, listener), own));
         }
     }
 
@@ -58,10 +58,10 @@ final class LoadGenerator implements AutoCloseable {
      * @param progress receives the number of responses in this phase, periodically
      */
     LatencyRecorder runPhase(LoadPhase loadPhase, LongConsumer progress) {
-        long before = answers();
+        long before = responses();
         List<CompletableFuture<LatencyRecorder>> ends = new ArrayList<>();
-        for (int lane = 0; lane < loadWorkers.size(); lane++) {
-            ends.add(loadWorkers.get(lane).run(share(loadPhase, lane)));
+        for (int worker = 0; worker < loadWorkers.size(); worker++) {
+            ends.add(loadWorkers.get(worker).run(share(loadPhase, worker)));
         }
         var ticks = clock.scheduleAtFixedRate(
                 () -> loadWorkers.forEach(loadPhase.isPaced() ? LoadWorker::tick : loadWorker -> {}),
@@ -70,7 +70,7 @@ final class LoadGenerator implements AutoCloseable {
                 TimeUnit.NANOSECONDS);
         CompletableFuture<Void> all = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
         while (!awaitEnd(all)) {
-            progress.accept(answers() - before);
+            progress.accept(responses() - before);
         }
         ticks.cancel(false);
         LatencyRecorder whole = new LatencyRecorder();
@@ -89,10 +89,10 @@ final class LoadGenerator implements AutoCloseable {
         }
     }
 
-    private LoadPhase share(LoadPhase whole, int lane) {
+    private LoadPhase share(LoadPhase whole, int worker) {
         int count = loadWorkers.size();
-        int room = whole.inFlight() / count + (lane < whole.inFlight() % count ? 1 : 0);
-        long offset = whole.period().toNanos() * lane;
+        int room = whole.inFlight() / count + (worker < whole.inFlight() % count ? 1 : 0);
+        long offset = whole.period().toNanos() * worker;
         return new LoadPhase(
                 room,
                 whole.beginNanos() + offset,
@@ -101,7 +101,7 @@ final class LoadGenerator implements AutoCloseable {
                 whole.once());
     }
 
-    private long answers() {
+    private long responses() {
         return loadWorkers.stream().mapToLong(LoadWorker::responses).sum();
     }
 
@@ -138,14 +138,14 @@ final class LoadGenerator implements AutoCloseable {
         static final long TICK_NANOS = Duration.ofMillis(1).toNanos();
 
         /** Each instance once, within this time. */
-        static LoadPhase once(int inFlight, Duration atMost) {
-            return once(inFlight, atMost, Duration.ZERO);
+        static LoadPhase once(int inFlight, Duration timeout) {
+            return once(inFlight, timeout, Duration.ZERO);
         }
 
         /** Each instance once, at a fixed rate. */
-        static LoadPhase once(int inFlight, Duration atMost, Duration period) {
+        static LoadPhase once(int inFlight, Duration timeout, Duration period) {
             long now = System.nanoTime();
-            return new LoadPhase(inFlight, now, now + atMost.toNanos(), period, true);
+            return new LoadPhase(inFlight, now, now + timeout.toNanos(), period, true);
         }
 
         /** All instances repeatedly, for this time. */
@@ -158,12 +158,12 @@ final class LoadGenerator implements AutoCloseable {
             return !period.isZero();
         }
 
-        /** Due time of the check-in after {@code said} earlier ones. */
-        long dueNanos(long said, long now) {
+        /** Due time of the check-in after {@code sent} earlier ones. */
+        long dueNanos(long sent, long now) {
             if (!isPaced()) {
                 return now;
             }
-            long after = said * period.toNanos();
+            long after = sent * period.toNanos();
             long tick = Math.min(TICK_NANOS, period.toNanos());
             return beginNanos + (after + tick - 1) / tick * tick;
         }

@@ -81,10 +81,10 @@ final class SimulatedInstance {
                         .build();
     }
 
-    void applyResponse(CheckInResponse answer) {
-        handle = answer.getHandle();
-        epoch = holds(answer.getRole()) ? answer.getEpoch() : 0;
-        nonce = answer.getNonce();
+    void applyResponse(CheckInResponse response) {
+        handle = response.getHandle();
+        epoch = holds(response.getRole()) ? response.getEpoch() : 0;
+        nonce = response.getNonce();
     }
 
     /** Whether the cluster has accepted this incarnation, and assigned a handle for renewals. */

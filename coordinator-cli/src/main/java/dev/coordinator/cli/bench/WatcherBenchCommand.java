@@ -7,7 +7,7 @@ import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -49,9 +49,9 @@ import picocli.CommandLine.Option;
 public final class WatcherBenchCommand extends CliCommand {
 
     private static final int MAX_WATCHERS = 10_000;
-    private static final int MAX_WORDS = 10_000_000;
+    private static final int MAX_NOTIFICATIONS = 10_000_000;
     private static final int MAX_RATE = 100_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Option(
             names = "--watchers",
@@ -74,7 +74,7 @@ public final class WatcherBenchCommand extends CliCommand {
     public Integer call() {
         load.check();
         CommonOptions.requireRange("--watchers", watchers, 1, MAX_WATCHERS);
-        CommonOptions.requireRange("--watchers times --pools", (long) watchers * load.pools, 1, MAX_WORDS);
+        CommonOptions.requireRange("--watchers times --pools", (long) watchers * load.pools, 1, MAX_NOTIFICATIONS);
         CommonOptions.requireRange("--rate", rate, 1, MAX_RATE);
         return BenchEnvironment.run(context, load.amongOthers, this::measure).code();
     }
@@ -90,13 +90,13 @@ public final class WatcherBenchCommand extends CliCommand {
                 LoadGenerator generator = new LoadGenerator(
                         1, instances, CallStyle.session.clientFactory(environment, List.of(), load.nodes))) {
             environment.onStop(generator::stop);
-            if (!watches.awaitSynced(PATIENCE)) {
+            if (!watches.awaitSynced(TIMEOUT)) {
                 throw new BenchException("Not all watches received the current state within 30s. " + watches.failure());
             }
-            String what =
-                    Words.count(watchers, "watcher") + " over " + Words.count(load.connections, "connection") + ", and "
-                            + Words.count(load.pools, "pool") + " that get their first primary, " + rate
-                            + " per second";
+            String what = Formats.count(watchers, "watcher") + " over " + Formats.count(load.connections, "connection")
+                    + ", and "
+                    + Formats.count(load.pools, "pool") + " that get their first primary, " + rate
+                    + " per second";
             return new Measurement(environment)
                     .measure(what, "notification", Duration.ofDays(1), () -> runPhase(environment, generator, watches));
         } catch (InterruptedException e) {
@@ -112,14 +112,14 @@ public final class WatcherBenchCommand extends CliCommand {
                 loadPhase, new Measurement(environment).countProgress(load.pools, "pools have a primary"));
         int expected = Math.toIntExact(checkIns.responses() * watchers);
         boolean all = awaitNotifications(watches, expected);
-        LatencyRecorder heard = watches.tally();
+        LatencyRecorder latencies = watches.latencies();
         if (!all) {
-            heard.failed(
+            latencies.failed(
                     "not notified within " + LoadWorker.FINAL_RESPONSE_TIMEOUT.toSeconds() + "s",
-                    expected - heard.responses());
+                    expected - latencies.responses());
         }
-        checkIns.failures().forEach(heard::failed);
-        return heard;
+        checkIns.failures().forEach(latencies::failed);
+        return latencies;
     }
 
     private static boolean awaitNotifications(WatcherLoad watches, int expected) {
@@ -167,7 +167,7 @@ public final class WatcherBenchCommand extends CliCommand {
             for (int watcher = 0; watcher < watchers; watcher++) {
                 ClientCall<WatchRequest, WatchResponse> call = channels.get(watcher % connections)
                         .newCall(PoolServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
-                call.start(new Watcher(call), new Metadata());
+                call.start(new WatchLatencyListener(call), new Metadata());
                 call.sendMessage(request);
                 call.halfClose();
                 call.request(1);
@@ -178,14 +178,14 @@ public final class WatcherBenchCommand extends CliCommand {
          * Waits until all watches have received the current state. Returns false after this time, or if a watch has
          * failed.
          */
-        boolean awaitSynced(Duration atMost) throws InterruptedException {
-            return synced.await(atMost.toNanos(), TimeUnit.NANOSECONDS)
+        boolean awaitSynced(Duration timeout) throws InterruptedException {
+            return synced.await(timeout.toNanos(), TimeUnit.NANOSECONDS)
                     && failure().isEmpty();
         }
 
         /** Waits for this number of notifications, over all watches. Returns false after this time. */
-        boolean awaitNotifications(int count, Duration atMost) throws InterruptedException {
-            return notifications.tryAcquire(count, atMost.toNanos(), TimeUnit.NANOSECONDS);
+        boolean awaitNotifications(int count, Duration timeout) throws InterruptedException {
+            return notifications.tryAcquire(count, timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         /** Reason for the end of a watch; empty if none has ended. */
@@ -194,7 +194,7 @@ public final class WatcherBenchCommand extends CliCommand {
         }
 
         /** Returns a copy of the latencies so far. */
-        LatencyRecorder tally() {
+        LatencyRecorder latencies() {
             synchronized (latencies) {
                 LatencyRecorder copy = new LatencyRecorder();
                 copy.add(latencies);
@@ -218,11 +218,11 @@ public final class WatcherBenchCommand extends CliCommand {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(TimeUnit.SECONDS.toMillis(1));
         }
 
-        private final class Watcher extends ClientCall.Listener<WatchResponse> {
+        private final class WatchLatencyListener extends ClientCall.Listener<WatchResponse> {
 
             private final ClientCall<WatchRequest, WatchResponse> call;
 
-            Watcher(ClientCall<WatchRequest, WatchResponse> call) {
+            WatchLatencyListener(ClientCall<WatchRequest, WatchResponse> call) {
                 this.call = call;
             }
 

@@ -9,7 +9,7 @@ import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.doctor.DoctorReport;
 import dev.coordinator.cli.doctor.InspectionData;
 import dev.coordinator.cli.text.MessageJson;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
@@ -31,13 +31,13 @@ import java.util.Optional;
 /** Collector that queries the cluster and adds the responses to a bundle. */
 final class BundleCollector {
 
-    private static final int MAX_TROUBLED = 30;
+    private static final int MAX_PROBLEM_POOLS = 30;
     private static final int MAX_POOLS = 2_000;
     private static final int MAX_INSTANCES = 500;
 
     private final ClusterClient cluster;
     private final BundleContents contents;
-    private Map<String, Endpoint> answering = Map.of();
+    private Map<String, Endpoint> endpointsByNode = Map.of();
 
     BundleCollector(ClusterClient cluster, BundleContents contents) {
         this.cluster = cluster;
@@ -46,9 +46,9 @@ final class BundleCollector {
 
     void collect(InspectionData data) {
         ClusterStatus clusterStatus = ClusterStatus.collect(cluster);
-        answering = clusterStatus.endpointsByNode();
+        endpointsByNode = clusterStatus.endpointsByNode();
         DoctorReport report = DoctorReport.of(data);
-        contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(Screen.NONE)));
+        contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(TextLayout.NONE)));
         contents.add("doctor.json", "The same as JSON.", MessageJson.pretty(report.json()));
         contents.add("status.json", "Status of each node, and of the cluster as a whole.", status(data.later()));
         contents.add(
@@ -57,8 +57,8 @@ final class BundleCollector {
                 status(data.earlier()));
         metrics(data);
         pools(data);
-        Optional<Endpoint> node = clusterStatus.mostAdvanced().map(answering::get);
-        List<String> troubled = report.poolsWithFindings();
+        Optional<Endpoint> node = clusterStatus.mostAdvanced().map(endpointsByNode::get);
+        List<String> problemPools = report.poolsWithFindings();
         if (node.isEmpty()) {
             contents.omit("histories and instances: no node responds");
             return;
@@ -70,13 +70,13 @@ final class BundleCollector {
                 "node-changes.json",
                 "History of added, removed and moved nodes.");
         int number = 0;
-        for (String pool : troubled.subList(0, Math.min(MAX_TROUBLED, troubled.size()))) {
+        for (String pool : problemPools.subList(0, Math.min(MAX_PROBLEM_POOLS, problemPools.size()))) {
             number++;
             pool(node.get(), pool, String.format("pools/%02d-%s", number, fileName(pool)));
         }
-        if (troubled.size() > MAX_TROUBLED) {
-            contents.omit(
-                    "histories and instances of " + (troubled.size() - MAX_TROUBLED) + " more pools with problems");
+        if (problemPools.size() > MAX_PROBLEM_POOLS) {
+            contents.omit("histories and instances of " + (problemPools.size() - MAX_PROBLEM_POOLS)
+                    + " more pools with problems");
         }
     }
 
@@ -86,7 +86,7 @@ final class BundleCollector {
         for (NodeView node : data.later()) {
             String name = "metrics/" + fileName(node.name()) + ".txt";
             if (node.status().isPresent()) {
-                names.put(place(node), name);
+                names.put(endpointOf(node), name);
             } else {
                 contents.omit(name + ": " + node.error());
             }
@@ -164,8 +164,8 @@ final class BundleCollector {
     }
 
     private <Q, A extends Message> void add(
-            Endpoint node, MethodDescriptor<Q, A> method, Q question, String name, String about) {
-        CallResult<A> result = cluster.callNode(node, method, question, cluster.timeout());
+            Endpoint node, MethodDescriptor<Q, A> method, Q request, String name, String about) {
+        CallResult<A> result = cluster.callNode(node, method, request, cluster.timeout());
         result.response()
                 .ifPresentOrElse(
                         response -> contents.add(name, about, MessageJson.pretty(response)),
@@ -176,9 +176,9 @@ final class BundleCollector {
      * The endpoint at which a node responds, which may differ from its listed address, for example with a tunnel or a
      * Unix domain socket.
      */
-    private Endpoint place(NodeView node) {
-        Endpoint answers = answering.get(node.nodeId());
-        return answers == null ? Endpoint.parse(node.apiAddress()) : answers;
+    private Endpoint endpointOf(NodeView node) {
+        Endpoint endpoint = endpointsByNode.get(node.nodeId());
+        return endpoint == null ? Endpoint.parse(node.apiAddress()) : endpoint;
     }
 
     private static String status(List<NodeView> nodes) {

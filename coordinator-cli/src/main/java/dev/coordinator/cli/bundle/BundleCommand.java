@@ -9,9 +9,9 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.doctor.InspectionData;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.internal.TextFiles;
 import java.io.File;
 import java.io.IOException;
@@ -105,11 +105,11 @@ public final class BundleCommand extends CliCommand {
                             .with("file", file.toString())
                             .with("bytes", zip.length)
                             .build(),
-                    file + ": " + Words.count(zip.length, "byte") + ".");
+                    file + ": " + Formats.count(zip.length, "byte") + ".");
             contents.omitted().forEach(what -> context.printNotice("Not included: " + SanitizedText.of(what) + "."));
             context.printNotice("README.txt lists the content. Check the files before you send them to others.");
             return ExitStatus.OK;
-        } catch (FileAlreadyExistsException there) {
+        } catch (FileAlreadyExistsException exists) {
             throw new UsageException("--out: " + file + " already exists; choose another name.");
         } catch (IOException failed) {
             context.printError(file + " can't be written: " + failed.getMessage() + ".");
@@ -141,15 +141,15 @@ public final class BundleCommand extends CliCommand {
      * Adds a text. A file that the user has named must be readable: otherwise this fails before any request is sent. A
      * default file may be missing.
      */
-    private static void add(HostText text, String option, boolean named, Reader reader, BundleContents contents) {
+    private static void add(HostText text, String option, boolean named, TextSource reader, BundleContents contents) {
         try {
             contents.add(text.name(), text.about() + ", from " + text.source() + ".", reader.read());
         } catch (IOException failed) {
-            String trouble = text.source() + " can't be read: " + TextFiles.reason(failed);
+            String problem = text.source() + " can't be read: " + TextFiles.reason(failed);
             if (named) {
-                throw new UsageException(option + ": " + trouble + ".");
+                throw new UsageException(option + ": " + problem + ".");
             }
-            contents.omit(text.name() + ": " + trouble + "; set another file with " + option
+            contents.omit(text.name() + ": " + problem + "; set another file with " + option
                     + ". Each node's log is on its own host: run this command there too");
         }
     }
@@ -169,7 +169,7 @@ public final class BundleCommand extends CliCommand {
      */
     private record HostText(String name, String about, String source) {}
 
-    private interface Reader {
+    private interface TextSource {
         String read() throws IOException;
     }
 

@@ -99,7 +99,7 @@ public final class CertsCommand extends CliCommand {
         }
         CertificateDirectory directory = new CertificateDirectory(path);
         try {
-            List<CertificateSubject> subjects = holders(directory);
+            List<CertificateSubject> subjects = subjects(directory);
             if (renew) {
                 directory.requireAuthority();
             } else {
@@ -107,15 +107,15 @@ public final class CertsCommand extends CliCommand {
             }
             issue(directory, subjects);
             return ExitStatus.OK.code();
-        } catch (FileAlreadyExistsException there) {
-            context.printError(there.getFile() + " already exists. Nothing was changed. Use --renew to replace it.");
+        } catch (FileAlreadyExistsException exists) {
+            context.printError(exists.getFile() + " already exists. Nothing was changed. Use --renew to replace it.");
         } catch (IOException | GeneralSecurityException failed) {
             context.printError("Certificates could not be created: " + failed.getMessage() + ".");
         }
         return ExitStatus.FAILED.code();
     }
 
-    private List<CertificateSubject> holders(CertificateDirectory directory) throws IOException {
+    private List<CertificateSubject> subjects(CertificateDirectory directory) throws IOException {
         List<CertificateSubject> subjects = new ArrayList<>();
         try {
             nodes.forEach(text -> subjects.add(CertificateSubject.node(text)));

@@ -75,7 +75,7 @@ public final class TokenCommand extends CliCommand {
     private int write(Path file, String token) {
         try {
             PrivateFiles.create(file, (token + "\n").getBytes(StandardCharsets.US_ASCII));
-        } catch (FileAlreadyExistsException there) {
+        } catch (FileAlreadyExistsException exists) {
             context.printError(file + " already exists. Nothing was changed.");
             return ExitStatus.FAILED.code();
         } catch (IOException failed) {
@@ -89,8 +89,8 @@ public final class TokenCommand extends CliCommand {
     private static String read(Path file) {
         try {
             return CommandContext.tokenIn(file).get();
-        } catch (IllegalArgumentException unfit) {
-            throw new UsageException("--of: " + file + ": " + unfit.getMessage() + ".");
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException("--of: " + file + ": " + invalid.getMessage() + ".");
         } catch (UncheckedIOException unread) {
             throw new UsageException("--of: " + unread.getMessage() + ".");
         }

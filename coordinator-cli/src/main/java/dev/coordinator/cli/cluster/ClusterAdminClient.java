@@ -72,10 +72,13 @@ final class ClusterAdminClient {
     }
 
     /** Whether this node responds at this endpoint. */
-    boolean respondsAt(String node, Endpoint place) {
-        try (ClusterClient cluster = context.clusterClient(List.of(place), context.timeout())) {
+    boolean respondsAt(String node, Endpoint endpoint) {
+        try (ClusterClient cluster = context.clusterClient(List.of(endpoint), context.timeout())) {
             CallResult<StatusResponse> result = cluster.callNode(
-                    place, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), context.timeout());
+                    endpoint,
+                    ClusterServiceGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    context.timeout());
             return result.response().map(StatusResponse::getNodeId).equals(Optional.of(node));
         }
     }
@@ -84,12 +87,12 @@ final class ClusterAdminClient {
      * Sends a request to the leader, then to the other nodes in case the leader has changed; only the leader accepts
      * it.
      */
-    <Q, A> A callLeader(MethodDescriptor<Q, A> method, Q word) {
-        return callLeader(initialStatus(), method, word);
+    <Q, A> A callLeader(MethodDescriptor<Q, A> method, Q request) {
+        return callLeader(initialStatus(), method, request);
     }
 
     /** As above, with a status that was read before. */
-    <Q, A> A callLeader(ClusterStatus clusterStatus, MethodDescriptor<Q, A> method, Q word) {
+    <Q, A> A callLeader(ClusterStatus clusterStatus, MethodDescriptor<Q, A> method, Q request) {
         List<Endpoint> leaderFirst = Stream.of(
                         clusterStatus.leaderEndpoint().stream(),
                         clusterStatus.listedEndpoints().stream(),
@@ -97,22 +100,22 @@ final class ClusterAdminClient {
                 .flatMap(each -> each)
                 .distinct()
                 .toList();
-        return call(leaderFirst, method, word);
+        return call(leaderFirst, method, request);
     }
 
-    <Q, A> A callNode(Endpoint node, MethodDescriptor<Q, A> method, Q word) {
-        return call(List.of(node), method, word);
+    <Q, A> A callNode(Endpoint node, MethodDescriptor<Q, A> method, Q request) {
+        return call(List.of(node), method, request);
     }
 
-    private <Q, A> A call(List<Endpoint> nodes, MethodDescriptor<Q, A> method, Q word) {
+    private <Q, A> A call(List<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request) {
         for (boolean noted = false; ; noted = true) {
             try (ClusterClient cluster = context.clusterClient(nodes, timeLeft())) {
-                return cluster.write(method, word);
-            } catch (StatusRuntimeException refusal) {
-                boolean isEarly = ErrorDetails.of(refusal).reason().equals(NOT_REACHED)
+                return cluster.write(method, request);
+            } catch (StatusRuntimeException rejection) {
+                boolean isEarly = ErrorDetails.of(rejection).reason().equals(NOT_REACHED)
                         && timeLeft().compareTo(RETRY_INTERVAL) > 0;
                 if (!isEarly) {
-                    throw refusal;
+                    throw rejection;
                 }
                 if (!noted) {
                     context.printNotice("coordctl: The cluster can't reach the node yet; retrying.");

@@ -6,12 +6,12 @@ import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ListNodeChangesRequest;
@@ -66,15 +66,15 @@ public final class ClusterCommand extends CommandGroup {
             long now = System.currentTimeMillis();
             List<String> lines = new ArrayList<>();
             ClusterWarnings.of(clusterStatus, quorum, now)
-                    .forEach(warning -> lines.addAll(warning.lines(context.screen())));
+                    .forEach(warning -> lines.addAll(warning.lines(context.layout())));
             if (!lines.isEmpty()) {
                 lines.add("");
             }
-            lines.addAll(NodeTable.health(clusterStatus, context.wide()).lines(context.screen()));
+            lines.addAll(NodeTable.health(clusterStatus, context.wide()).lines(context.layout()));
             Table certificates = certificates(clusterStatus, now);
             if (!certificates.isEmpty()) {
                 lines.add("");
-                lines.addAll(certificates.lines(context.screen()));
+                lines.addAll(certificates.lines(context.layout()));
             }
             return lines;
         }
@@ -137,7 +137,7 @@ public final class ClusterCommand extends CommandGroup {
                     context.printNotice("No node was added, removed or moved since the cluster was created.");
                 } else {
                     context.print(table(newest.getChangesList(), context.wide(), context.zone())
-                            .lines(context.screen()));
+                            .lines(context.layout()));
                 }
             });
             return 0;
@@ -164,7 +164,7 @@ public final class ClusterCommand extends CommandGroup {
 
         private static Table table(List<NodeChange> changes, boolean wide, ZoneId zone) {
             return new Columns<NodeChange>()
-                    .add("TIME", change -> Words.timestamp(Timestamps.fromMillis(change.getWallTimeMs()), zone))
+                    .add("TIME", change -> Formats.timestamp(Timestamps.fromMillis(change.getWallTimeMs()), zone))
                     .add("NODE", change -> change.getNode().getNodeId())
                     .add("WHAT", NodeHistoryCommand::kind)
                     .add("BY", NodeChange::getRequestedBy)

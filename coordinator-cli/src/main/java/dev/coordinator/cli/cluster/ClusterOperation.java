@@ -5,7 +5,7 @@ import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -28,17 +28,17 @@ import picocli.CommandLine.Parameters;
 public abstract class ClusterOperation extends CliCommand {
 
     @Mixin
-    final RequesterOptions author = new RequesterOptions();
+    final RequesterOptions requester = new RequesterOptions();
 
-    final void addNode(ClusterAdminClient admin, String node, NodeAddressOptions place) {
+    final void addNode(ClusterAdminClient admin, String node, NodeAddressOptions addresses) {
         context.printIfJson(admin.callLeader(
                 ClusterOperationsServiceGrpc.getAddNodeMethod(),
                 AddNodeRequest.newBuilder()
                         .setNodeId(node)
-                        .setApiAddress(place.api)
-                        .setRaftAddress(place.raft)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setApiAddress(addresses.api)
+                        .setRaftAddress(addresses.raft)
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build()));
     }
 
@@ -47,8 +47,8 @@ public abstract class ClusterOperation extends CliCommand {
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 RemoveNodeRequest.newBuilder()
                         .setNodeId(node)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build()));
     }
 
@@ -88,12 +88,12 @@ public abstract class ClusterOperation extends CliCommand {
                     ? Progress.done(node + " has left; the cluster has " + voters(clusterStatus) + ".")
                     : Progress.pending("");
         }
-        String trouble = listed.get().getTrouble();
-        return Progress.pending(node + " is leaving" + (trouble.isEmpty() ? "" : ": " + trouble));
+        String problem = listed.get().getTrouble();
+        return Progress.pending(node + " is leaving" + (problem.isEmpty() ? "" : ": " + problem));
     }
 
     private static String voters(ClusterStatus clusterStatus) {
-        return Words.count(
+        return Formats.count(
                 clusterStatus.listed().stream()
                         .filter(each -> each.getStanding() != NodeStanding.NODE_STANDING_JOINING)
                         .count(),
@@ -136,7 +136,7 @@ public abstract class ClusterOperation extends CliCommand {
         private String node = "";
 
         @Mixin
-        private final NodeAddressOptions place = new NodeAddressOptions();
+        private final NodeAddressOptions addresses = new NodeAddressOptions();
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
@@ -144,7 +144,7 @@ public abstract class ClusterOperation extends CliCommand {
         @Override
         public Integer call() {
             ClusterAdminClient admin = new ClusterAdminClient(context);
-            addNode(admin, node, place);
+            addNode(admin, node, addresses);
             return wait.shouldWait()
                     ? new OperationWatcher(context, admin)
                             .await(wait.timeout(), clusterStatus -> joining(clusterStatus, node))
@@ -218,7 +218,7 @@ public abstract class ClusterOperation extends CliCommand {
         private String node = "";
 
         @Mixin
-        private final NodeAddressOptions place = new NodeAddressOptions();
+        private final NodeAddressOptions addresses = new NodeAddressOptions();
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
@@ -230,14 +230,14 @@ public abstract class ClusterOperation extends CliCommand {
                     ClusterOperationsServiceGrpc.getMoveNodeMethod(),
                     MoveNodeRequest.newBuilder()
                             .setNodeId(node)
-                            .setApiAddress(place.api)
-                            .setRaftAddress(place.raft)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setApiAddress(addresses.api)
+                            .setRaftAddress(addresses.raft)
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build());
             context.printResult(
                     response,
-                    "The address of " + node + " is now " + place.api + " for clients and " + place.raft
+                    "The address of " + node + " is now " + addresses.api + " for clients and " + addresses.raft
                             + " for nodes.");
             return wait.shouldWait()
                     ? new OperationWatcher(context, admin)
@@ -248,9 +248,9 @@ public abstract class ClusterOperation extends CliCommand {
 
         /** Asks at the new address itself, because the node may still respond at its old one or under another name. */
         private Progress moved(ClusterAdminClient admin) {
-            return admin.respondsAt(node, Endpoint.parse(place.api))
-                    ? Progress.done(node + " responds at " + place.api + ".")
-                    : Progress.pending(node + " does not respond at " + place.api + " yet");
+            return admin.respondsAt(node, Endpoint.parse(addresses.api))
+                    ? Progress.done(node + " responds at " + addresses.api + ".")
+                    : Progress.pending(node + " does not respond at " + addresses.api + " yet");
         }
     }
 
@@ -276,8 +276,8 @@ public abstract class ClusterOperation extends CliCommand {
                     .callLeader(
                             ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
                             FinalizeUpgradeRequest.newBuilder()
-                                    .setRequestedBy(author.requestedBy(context))
-                                    .setComment(author.comment())
+                                    .setRequestedBy(requester.requestedBy(context))
+                                    .setComment(requester.comment())
                                     .build());
             int version = response.getRulesVersion();
             context.printResult(

@@ -79,7 +79,7 @@ public final class ClusterStatus {
                         id,
                         node.getApiAddress(),
                         Optional.of(node),
-                        endpoint.map(this::trouble).orElse("no usable API address")));
+                        endpoint.map(this::errorAt).orElse("no usable API address")));
             }
         });
         List<FailedAttempt> unlisted = failures().stream()
@@ -227,7 +227,7 @@ public final class ClusterStatus {
                 : node.getApiAddress();
     }
 
-    private String trouble(Endpoint endpoint) {
+    private String errorAt(Endpoint endpoint) {
         return Optional.ofNullable(results.get(endpoint))
                 .flatMap(CallResult::failure)
                 .map(FailedAttempt::description)

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Severity;
@@ -104,9 +104,9 @@ public final class ClusterWarnings {
      */
     record Warning(boolean isCritical, String message) {
 
-        List<String> lines(Screen screen) {
+        List<String> lines(TextLayout layout) {
             Style style = isCritical ? Style.BAD : Style.WARNING;
-            return screen.hanging(isCritical ? "!! " : "!  ", SanitizedText.of(message), style);
+            return layout.hanging(isCritical ? "!! " : "!  ", SanitizedText.of(message), style);
         }
     }
 }

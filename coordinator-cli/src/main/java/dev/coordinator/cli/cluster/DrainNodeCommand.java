@@ -5,8 +5,8 @@ import dev.coordinator.cli.cluster.ClusterStatus.RemainingVoters;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.DrainNodeRequest;
@@ -55,9 +55,9 @@ public final class DrainNodeCommand extends ClusterOperation {
             context.printError("There is no node '" + node + "'. To list the nodes: coordctl status");
             return ExitStatus.NOT_FOUND.code();
         }
-        Endpoint place = known.get();
+        Endpoint endpoint = known.get();
         if (undo) {
-            admin.callNode(place, ClusterOperationsServiceGrpc.getUndrainNodeMethod(), undrain());
+            admin.callNode(endpoint, ClusterOperationsServiceGrpc.getUndrainNodeMethod(), undrain());
             context.printResult(outcome(clusterStatus, false, false), node + " is no longer drained.");
             return 0;
         }
@@ -66,7 +66,7 @@ public final class DrainNodeCommand extends ClusterOperation {
                     + clusterStatus.votersWithout(node).summary() + ".");
             return ExitStatus.PRECONDITION.code();
         }
-        admin.callNode(place, ClusterOperationsServiceGrpc.getDrainNodeMethod(), drain());
+        admin.callNode(endpoint, ClusterOperationsServiceGrpc.getDrainNodeMethod(), drain());
         OperationWatcher watcher = new OperationWatcher(context, admin);
         ExitStatus end = wait.shouldWait() ? watcher.await(wait.timeout(), this::drained) : ExitStatus.OK;
         context.printIfJson(outcome(watcher.lastStatus().orElse(clusterStatus), true, watcher.isDone()));
@@ -91,16 +91,16 @@ public final class DrainNodeCommand extends ClusterOperation {
     private DrainNodeRequest drain() {
         return DrainNodeRequest.newBuilder()
                 .setNodeId(node)
-                .setRequestedBy(author.requestedBy(context))
-                .setComment(author.comment())
+                .setRequestedBy(requester.requestedBy(context))
+                .setComment(requester.comment())
                 .build();
     }
 
     private UndrainNodeRequest undrain() {
         return UndrainNodeRequest.newBuilder()
                 .setNodeId(node)
-                .setRequestedBy(author.requestedBy(context))
-                .setComment(author.comment())
+                .setRequestedBy(requester.requestedBy(context))
+                .setComment(requester.comment())
                 .build();
     }
 
@@ -118,7 +118,7 @@ public final class DrainNodeCommand extends ClusterOperation {
         }
         long sessions = status.get().getSessions();
         if (sessions > 0) {
-            return Progress.pending(node + " is moving " + Words.count(sessions, "session") + " to other nodes");
+            return Progress.pending(node + " is moving " + Formats.count(sessions, "session") + " to other nodes");
         }
         return Progress.done(node + " can be stopped now. " + clusterStatus.leaderId() + " is the leader; without "
                 + node + ", " + others.summary() + ".");

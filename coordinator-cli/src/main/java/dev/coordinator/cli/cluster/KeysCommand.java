@@ -40,7 +40,7 @@ public final class KeysCommand extends CliCommand {
             if (keys.getKeysCount() == 0) {
                 context.printNotice("There are no keys yet. Each node creates its key soon after it starts.");
             } else {
-                context.print(table(keys).lines(context.screen()));
+                context.print(table(keys).lines(context.layout()));
             }
         });
         return 0;
@@ -85,8 +85,8 @@ public final class KeysCommand extends CliCommand {
                             ClusterOperationsServiceGrpc.getRotateSigningKeysMethod(),
                             RotateSigningKeysRequest.newBuilder()
                                     .setRevoke(revoke)
-                                    .setRequestedBy(author.requestedBy(context))
-                                    .setComment(author.comment())
+                                    .setRequestedBy(requester.requestedBy(context))
+                                    .setComment(requester.comment())
                                     .build());
             context.printResult(
                     response,

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
@@ -62,7 +62,7 @@ public final class NodeTable {
         return switch (node.listed().map(Node::getStanding).orElse(NodeStanding.NODE_STANDING_UNSPECIFIED)) {
             case NODE_STANDING_JOINING -> new Cell("joining", Style.WARNING);
             case NODE_STANDING_LEAVING -> new Cell("leaving", Style.WARNING);
-            default -> new Cell(Words.fromEnum(status.getRole()), style(status.getRole()));
+            default -> new Cell(Formats.fromEnum(status.getRole()), style(status.getRole()));
         };
     }
 
@@ -76,9 +76,9 @@ public final class NodeTable {
         if (node.hasLostData()) {
             return "lost its data; see 'coordctl cluster replace'";
         }
-        String trouble = node.listed().map(Node::getTrouble).orElse("");
-        if (!trouble.isEmpty()) {
-            return trouble;
+        String problem = node.listed().map(Node::getTrouble).orElse("");
+        if (!problem.isEmpty()) {
+            return problem;
         }
         if (node.isDraining()) {
             return "is being drained";
@@ -117,7 +117,7 @@ public final class NodeTable {
                         "DISK FREE",
                         node -> node.status()
                                 .filter(status -> status.getDiskTotalBytes() > 0)
-                                .map(status -> Words.bytes(status.getDiskFreeBytes())))
+                                .map(status -> Formats.bytes(status.getDiskFreeBytes())))
                 .add("WRITE", node -> writeLatency(node.status(), LogWrites::getP99Us))
                 .add("SESS", node -> node.status().map(StatusResponse::getSessions))
                 .add("VERSION", node -> node.status().map(StatusResponse::getVersion))

@@ -37,21 +37,21 @@ public record NodeView(
         return responding(status, apiAddress, Optional.of(own));
     }
 
-    public static NodeView unreachable(String nodeId, String apiAddress, String trouble) {
-        return unreachable(nodeId, apiAddress, Optional.empty(), trouble);
+    public static NodeView unreachable(String nodeId, String apiAddress, String error) {
+        return unreachable(nodeId, apiAddress, Optional.empty(), error);
     }
 
     /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
-    static NodeView unreachableAlias(String apiAddress, String trouble) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), trouble, true);
+    static NodeView unreachableAlias(String apiAddress, String error) {
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, true);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {
         return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", false);
     }
 
-    public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, String trouble) {
-        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, trouble, false);
+    public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, String error) {
+        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, false);
     }
 
     /** Whether the node responded and is not, or no longer, part of the cluster. */

@@ -60,8 +60,8 @@ final class OperationWatcher {
      * Waits for the operation. Returns OK if it is done or the operator pressed Ctrl-C; {@link #isDone()} tells which.
      * After the timeout the operation continues.
      */
-    ExitStatus await(Duration atMost, Function<ClusterStatus, Progress> look) {
-        return await(atMost, look, "The operation is not done yet. It " + unfinished);
+    ExitStatus await(Duration atMost, Function<ClusterStatus, Progress> progressOf) {
+        return await(atMost, progressOf, "The operation is not done yet. It " + unfinished);
     }
 
     /**
@@ -69,11 +69,11 @@ final class OperationWatcher {
      *
      * @param otherwise the message if it isn't done in time
      */
-    ExitStatus await(Duration atMost, Function<ClusterStatus, Progress> look, String otherwise) {
+    ExitStatus await(Duration atMost, Function<ClusterStatus, Progress> progressOf, String otherwise) {
         context.onInterrupt(cancellation::cancel);
         long end = System.nanoTime() + atMost.toNanos();
         while (true) {
-            Progress progress = check(look);
+            Progress progress = check(progressOf);
             done = progress.isDone();
             if (!done && cancellation.isCancelled()) {
                 context.printNotice("coordctl: The operation " + unfinished);
@@ -100,17 +100,17 @@ final class OperationWatcher {
         return done;
     }
 
-    private Progress check(Function<ClusterStatus, Progress> look) {
+    private Progress check(Function<ClusterStatus, Progress> progressOf) {
         Context outer = cancellation.context().attach();
         try {
             ClusterStatus clusterStatus = admin.currentStatus();
-            Progress progress = look.apply(clusterStatus);
+            Progress progress = progressOf.apply(clusterStatus);
             if (progress.isDone()
                     || !cancellation.isCancelled()) { // Otherwise the status was cancelled and may be incomplete.
                 lastStatus = Optional.of(clusterStatus);
             }
             return progress;
-        } catch (ClusterUnavailableException silence) {
+        } catch (ClusterUnavailableException unavailable) {
             return Progress.pending("no node responds");
         } finally {
             cancellation.context().detach(outer);

@@ -43,12 +43,12 @@ public record QuorumStatus(
                 .filter(node -> !node.leader().isEmpty())
                 .filter(node -> node.status().map(StatusResponse::getTerm).equals(Optional.of(term)))
                 .collect(Collectors.groupingBy(NodeView::leader, Collectors.counting()));
-        Map.Entry<String, Long> most =
+        Map.Entry<String, Long> max =
                 votes.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry("", 0L));
         return new QuorumStatus(
-                most.getKey(),
+                max.getKey(),
                 term,
-                Math.toIntExact(most.getValue()),
+                Math.toIntExact(max.getValue()),
                 count(nodes, node -> node.status().isPresent()),
                 count(nodes, NodeView::isOutsideCluster),
                 count(nodes, NodeView::countsForQuorum),

@@ -43,7 +43,7 @@ public final class ReplaceNodeCommand extends ClusterOperation {
     private String replacement = "";
 
     @Mixin
-    private final NodeAddressOptions place = new NodeAddressOptions();
+    private final NodeAddressOptions addresses = new NodeAddressOptions();
 
     @Mixin
     private final WaitOptions wait = new WaitOptions();
@@ -90,8 +90,8 @@ public final class ReplaceNodeCommand extends ClusterOperation {
         ClusterStatus clusterStatus = new ClusterAdminClient(context).initialStatus();
         Optional<Node> listed = clusterStatus
                 .listed(replacement)
-                .filter(node -> node.getApiAddress().equals(place.api)
-                        && node.getRaftAddress().equals(place.raft));
+                .filter(node -> node.getApiAddress().equals(addresses.api)
+                        && node.getRaftAddress().equals(addresses.raft));
         boolean joining = listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_JOINING)
                 .isPresent();
         boolean votes = listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_MEMBER)
@@ -108,7 +108,7 @@ public final class ReplaceNodeCommand extends ClusterOperation {
 
     private Step join(long endNanos, String unfinished) {
         ClusterAdminClient admin = new ClusterAdminClient(context);
-        addNode(admin, replacement, place);
+        addNode(admin, replacement, addresses);
         return awaitStep(
                 new OperationWatcher(context, admin, unfinished),
                 admin,
@@ -134,16 +134,19 @@ public final class ReplaceNodeCommand extends ClusterOperation {
      * The second step can't start before the first is done, so with --no-wait the operator must run the command again.
      */
     private Step awaitStep(
-            OperationWatcher watcher, ClusterAdminClient admin, long endNanos, Function<ClusterStatus, Progress> look) {
+            OperationWatcher watcher,
+            ClusterAdminClient admin,
+            long endNanos,
+            Function<ClusterStatus, Progress> progressOf) {
         if (!wait.shouldWait()) {
-            boolean done = look.apply(admin.currentStatus()).isDone();
+            boolean done = progressOf.apply(admin.currentStatus()).isDone();
             if (!done) {
                 context.printNotice(
                         "Started. Run this command again when 'coordctl cluster status' shows the step as done.");
             }
             return new Step(done, ExitStatus.OK);
         }
-        ExitStatus end = watcher.await(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())), look);
+        ExitStatus end = watcher.await(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())), progressOf);
         return new Step(watcher.isDone(), end);
     }
 }

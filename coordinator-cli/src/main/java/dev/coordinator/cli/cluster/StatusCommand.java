@@ -30,7 +30,7 @@ public final class StatusCommand extends CliCommand {
         return report(
                 context,
                 (clusterStatus, quorum) ->
-                        NodeTable.of(clusterStatus.nodes(), context.wide()).lines(context.screen()));
+                        NodeTable.of(clusterStatus.nodes(), context.wide()).lines(context.layout()));
     }
 
     /**

@@ -57,8 +57,8 @@ public final class TransferLeaderCommand extends ClusterOperation {
                 ClusterOperationsServiceGrpc.getTransferLeadershipMethod(),
                 TransferLeadershipRequest.newBuilder()
                         .setTo(to)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build());
         // The leader may have changed before the request reached it. Older nodes don't report the former leader.
         String former = begun.getFormerLeaderId().isEmpty() ? before : begun.getFormerLeaderId();

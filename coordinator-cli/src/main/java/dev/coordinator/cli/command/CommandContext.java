@@ -7,8 +7,8 @@ import dev.coordinator.cli.command.ResolvedOptions.OutputFormat;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
@@ -50,14 +50,14 @@ public final class CommandContext {
      * @param given the value of an option by its name, if it is set
      */
     public CommandContext withConnectionOptions(Function<String, Optional<String>> given) {
-        GlobalOptions meant = new GlobalOptions();
-        meant.endpoints = given.apply("--endpoints").orElse(options.endpoints);
-        meant.profile = given.apply("--profile").orElse(options.profile);
-        meant.ca = given.apply("--ca").orElse(options.ca);
-        meant.cert = given.apply("--cert").orElse(options.cert);
-        meant.key = given.apply("--key").orElse(options.key);
-        meant.tokenFile = given.apply("--token-file").orElse(options.tokenFile);
-        return new CommandContext(environment, meant);
+        GlobalOptions overridden = new GlobalOptions();
+        overridden.endpoints = given.apply("--endpoints").orElse(options.endpoints);
+        overridden.profile = given.apply("--profile").orElse(options.profile);
+        overridden.ca = given.apply("--ca").orElse(options.ca);
+        overridden.cert = given.apply("--cert").orElse(options.cert);
+        overridden.key = given.apply("--key").orElse(options.key);
+        overridden.tokenFile = given.apply("--token-file").orElse(options.tokenFile);
+        return new CommandContext(environment, overridden);
     }
 
     /** Returns the value of an environment variable; empty if it is not set. */
@@ -83,8 +83,8 @@ public final class CommandContext {
     }
 
     /** Like {@link #clusterClient()}, with other endpoints and another time limit. */
-    public ClusterClient clusterClient(List<Endpoint> endpoints, Duration patience) {
-        return new ClusterClient(endpoints, patience, resolved::channelCredentials, resolved.token());
+    public ClusterClient clusterClient(List<Endpoint> endpoints, Duration timeout) {
+        return new ClusterClient(endpoints, timeout, resolved::channelCredentials, resolved.token());
     }
 
     /** Sends requests with a client that is closed afterwards. */
@@ -158,13 +158,13 @@ public final class CommandContext {
         return resolved.output() == OutputFormat.WIDE;
     }
 
-    public Screen screen() {
-        return environment.screen();
+    public TextLayout layout() {
+        return environment.layout();
     }
 
     /** Whether the environment allows colours on a terminal. */
     public boolean coloursWanted() {
-        return Screen.coloursWanted(environment.variables());
+        return TextLayout.coloursWanted(environment.variables());
     }
 
     /** Whether the terminal has no cursor control, or its type is unknown. */
@@ -236,7 +236,7 @@ public final class CommandContext {
 
     /** Prints sentences of the result, wrapped at the width of the terminal. */
     public void printWrapped(String sentences) {
-        print(screen().lines(SanitizedText.of(sentences)));
+        print(layout().lines(SanitizedText.of(sentences)));
     }
 
     public void print(List<String> lines) {
@@ -317,7 +317,7 @@ public final class CommandContext {
         for (String line : text.split("\n", -1)) {
             String words = line.stripLeading();
             String indent = line.substring(0, line.length() - words.length());
-            screen().hanging(indent, words, Style.PLAIN).forEach(environment.err()::println);
+            layout().hanging(indent, words, Style.PLAIN).forEach(environment.err()::println);
         }
         environment.err().flush();
     }

@@ -18,18 +18,18 @@ public final class CommonOptions {
      *
      * @throws UsageException otherwise; the message names the limits
      */
-    public static void requireRange(String option, long value, long least, long most) {
-        if (value < least || value > most) {
-            String range = most == Integer.MAX_VALUE ? "at least " + least : "from " + least + " to " + most;
+    public static void requireRange(String option, long value, long min, long max) {
+        if (value < min || value > max) {
+            String range = max == Integer.MAX_VALUE ? "at least " + min : "from " + min + " to " + max;
             throw new UsageException(option + " must be " + range + ", not " + value + ".");
         }
     }
 
     /** As above, for a duration. */
-    public static void requireRange(String option, Duration value, Duration least, Duration most) {
-        if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-            throw new UsageException(option + " must be from " + HumanDuration.exact(least.toMillis()) + " to "
-                    + HumanDuration.exact(most.toMillis()) + ", not " + HumanDuration.exact(value.toMillis()) + ".");
+    public static void requireRange(String option, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new UsageException(option + " must be from " + HumanDuration.exact(min.toMillis()) + " to "
+                    + HumanDuration.exact(max.toMillis()) + ", not " + HumanDuration.exact(value.toMillis()) + ".");
         }
     }
 

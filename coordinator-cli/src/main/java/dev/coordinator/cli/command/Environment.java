@@ -1,6 +1,6 @@
 package dev.coordinator.cli.command;
 
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *
  * @param out for results only
  * @param err for everything else
- * @param screen the terminal behind {@code out}, if there is one
+ * @param layout the terminal behind {@code out}, if there is one
  * @param root root of the file system
  * @param home the user's home directory
  * @param version of coordctl
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public record Environment(
         PrintWriter out,
         PrintWriter err,
-        Screen screen,
+        TextLayout layout,
         Map<String, String> variables,
         Path root,
         Path home,

@@ -4,11 +4,11 @@ import com.google.common.base.Throwables;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.cli.connection.ErrorDetails;
-import dev.coordinator.cli.connection.ErrorDetails.Violation;
+import dev.coordinator.cli.connection.ErrorDetails.ViolatedRule;
 import dev.coordinator.cli.connection.FailedAttempt;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Words;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class ErrorReporter {
                 details.violations().stream().map(ViolationFormatter::format).toList();
         String description = status.getDescription() == null ? "" : status.getDescription();
         String message = rules.isEmpty() ? description : rules.size() == 1 ? rules.get(0) : "";
-        context.printError("Request failed (" + Words.fromEnum(status.getCode()) + ")"
+        context.printError("Request failed (" + Formats.fromEnum(status.getCode()) + ")"
                 + (message.isEmpty() ? "" : ": " + message));
         if (rules.size() > 1) {
             rules.forEach(this::printItem);
@@ -133,7 +133,7 @@ public final class ErrorReporter {
         private ViolationFormatter() {}
 
         /** Returns a text such as "--lease-ttl: at least 3 times --check-in-interval = 1m 30s, not 1s". */
-        static String format(Violation violated) {
+        static String format(ViolatedRule violated) {
             if (!violated.field().startsWith(SETTINGS)) {
                 return violated.field() + ": " + violated.rule();
             }

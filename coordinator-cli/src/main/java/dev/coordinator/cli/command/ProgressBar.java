@@ -21,18 +21,18 @@ public final class ProgressBar {
      *
      * @param part completed part, from 0 to 1
      */
-    public void update(double part, String words) {
+    public void update(double part, String label) {
         long now = System.nanoTime();
         if (now - drawnNanos >= REDRAW_NANOS && !context.json()) {
             drawnNanos = now;
-            context.screen().columns().ifPresent(columns -> context.redrawLine(line(columns, part, words)));
+            context.layout().columns().ifPresent(columns -> context.redrawLine(line(columns, part, label)));
         }
     }
 
-    static String line(int columns, double part, String words) {
+    static String line(int columns, double part, String label) {
         double done = Math.min(1, Math.max(0, part));
-        int width = Math.min(MAX_BAR_COLUMNS, columns - words.length() - GAP - 3);
-        String text = String.format("%3d %%  %s", (int) (100 * done), words);
+        int width = Math.min(MAX_BAR_COLUMNS, columns - label.length() - GAP - 3);
+        String text = String.format("%3d %%  %s", (int) (100 * done), label);
         if (width < 1) {
             return text.substring(0, Math.min(text.length(), Math.max(0, columns - 1)));
         }
@@ -42,7 +42,7 @@ public final class ProgressBar {
 
     public void clear() {
         if (!context.json()) {
-            context.screen().columns().ifPresent(columns -> context.redrawLine(""));
+            context.layout().columns().ifPresent(columns -> context.redrawLine(""));
         }
     }
 }

@@ -159,9 +159,9 @@ final class ResolvedOptions {
         }
     }
 
-    private static void require(Optional<OptionValue> said, Optional<OptionValue> needed, String why) {
-        if (said.isPresent() && needed.isEmpty()) {
-            throw new UsageException(said.get().source() + ": " + why + ".");
+    private static void require(Optional<OptionValue> given, Optional<OptionValue> needed, String why) {
+        if (given.isPresent() && needed.isEmpty()) {
+            throw new UsageException(given.get().source() + ": " + why + ".");
         }
     }
 

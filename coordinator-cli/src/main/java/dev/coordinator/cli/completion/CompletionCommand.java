@@ -73,7 +73,7 @@ public final class CompletionCommand extends CliCommand {
             description = "List the completions of an unfinished command line; for shells.")
     public static final class CompleteCommand extends CliCommand {
 
-        private static final Duration PATIENCE = Duration.ofMillis(500);
+        private static final Duration TIMEOUT = Duration.ofMillis(500);
         private static final int MAX_NAMES = 200;
 
         private final Supplier<CommandLine> root;
@@ -128,9 +128,9 @@ public final class CompletionCommand extends CliCommand {
                         .toList());
             }
 
-            private List<String> queryNames(Function<ClusterClient, List<String>> question) {
-                try (ClusterClient cluster = context.clusterClient(context.endpoints(), PATIENCE)) {
-                    return question.apply(cluster);
+            private List<String> queryNames(Function<ClusterClient, List<String>> request) {
+                try (ClusterClient cluster = context.clusterClient(context.endpoints(), TIMEOUT)) {
+                    return request.apply(cluster);
                 } catch (ClusterUnavailableException | StatusRuntimeException unavailable) {
                     return List.of();
                 }

@@ -137,17 +137,18 @@ public final class ClusterClient implements AutoCloseable {
      * nodes.
      */
     public <Q, A> Map<Endpoint, CallResult<A>> callEach(
-            Collection<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request, Duration patience) {
+            Collection<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
         Map<Endpoint, PendingCall<A>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, connectionTo(node).call(method, request, patience)));
+        nodes.forEach(node -> pending.put(node, connectionTo(node).call(method, request, callTimeout)));
         Map<Endpoint, CallResult<A>> results = new LinkedHashMap<>();
         pending.forEach((node, reply) -> results.put(node, reply.await()));
         return results;
     }
 
     /** Sends a request to this node only, and waits this long. */
-    public <Q, A> CallResult<A> callNode(Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration patience) {
-        return connectionTo(node).call(method, request, patience).await();
+    public <Q, A> CallResult<A> callNode(
+            Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
+        return connectionTo(node).call(method, request, callTimeout).await();
     }
 
     /**

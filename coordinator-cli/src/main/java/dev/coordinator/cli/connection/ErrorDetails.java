@@ -23,9 +23,9 @@ import java.util.Optional;
  * @param retryAfter how long to wait before a retry, if the cluster says so
  */
 public record ErrorDetails(
-        String reason, Map<String, String> metadata, List<Violation> violations, Optional<Duration> retryAfter) {
+        String reason, Map<String, String> metadata, List<ViolatedRule> violations, Optional<Duration> retryAfter) {
 
-    public record Violation(String field, String rule) {}
+    public record ViolatedRule(String field, String rule) {}
 
     public ErrorDetails {
         metadata = Map.copyOf(metadata);
@@ -37,7 +37,7 @@ public record ErrorDetails(
         Status status = StatusProto.fromThrowable(failure);
         String reason = "";
         Map<String, String> metadata = new HashMap<>();
-        List<Violation> violations = new ArrayList<>();
+        List<ViolatedRule> violations = new ArrayList<>();
         Optional<Duration> retryAfter = Optional.empty();
         for (Any detail : status == null ? List.<Any>of() : status.getDetailsList()) {
             try {
@@ -48,7 +48,7 @@ public record ErrorDetails(
                 } else if (detail.is(BadRequest.class)) {
                     for (BadRequest.FieldViolation violation :
                             detail.unpack(BadRequest.class).getFieldViolationsList()) {
-                        violations.add(new Violation(violation.getField(), violation.getDescription()));
+                        violations.add(new ViolatedRule(violation.getField(), violation.getDescription()));
                     }
                 } else if (detail.is(RetryInfo.class)) {
                     com.google.protobuf.Duration delay =

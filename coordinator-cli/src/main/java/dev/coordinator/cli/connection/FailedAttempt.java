@@ -3,7 +3,7 @@ package dev.coordinator.cli.connection;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
-import dev.coordinator.client.tls.TlsTrouble;
+import dev.coordinator.client.tls.TlsErrorMessages;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -95,9 +95,9 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         if (OUTCOME_UNKNOWN.equals(ErrorDetails.of(failure).reason())) {
             return "responds, but doesn't know the outcome";
         }
-        Optional<String> trouble = TlsTrouble.suspected(failure);
-        if (trouble.isPresent()) {
-            return trouble.get();
+        Optional<String> problem = TlsErrorMessages.suspected(failure);
+        if (problem.isPresent()) {
+            return problem.get();
         }
         if (hasCause(UnknownHostException.class::isInstance)) {
             return "unknown host";
@@ -129,14 +129,14 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     /** Explanations of socket errors: the operating system reports them, gRPC only passes them on as the cause. */
     static final class SocketErrors {
 
-        private record Explanation(String systemMessage, String forTcp, String forUnixSocket) {}
+        private record SocketErrorText(String systemMessage, String forTcp, String forUnixSocket) {}
 
-        private static final List<Explanation> EXPLANATIONS = List.of(
-                new Explanation("Connection refused", "connection refused", "no process listens on this socket"),
-                new Explanation("No such file or directory", "no such file", "there is no such file"),
-                new Explanation("Permission denied", "permission denied", "permission denied"),
-                new Explanation("No route to host", "no route to host", "no route to host"),
-                new Explanation("Network is unreachable", "network unreachable", "network unreachable"));
+        private static final List<SocketErrorText> EXPLANATIONS = List.of(
+                new SocketErrorText("Connection refused", "connection refused", "no process listens on this socket"),
+                new SocketErrorText("No such file or directory", "no such file", "there is no such file"),
+                new SocketErrorText("Permission denied", "permission denied", "permission denied"),
+                new SocketErrorText("No route to host", "no route to host", "no route to host"),
+                new SocketErrorText("Network is unreachable", "network unreachable", "network unreachable"));
 
         private SocketErrors() {}
 
@@ -145,7 +145,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 if (cause instanceof SocketException) {
                     String message = String.valueOf(cause.getMessage());
-                    Optional<Explanation> explanation = EXPLANATIONS.stream()
+                    Optional<SocketErrorText> explanation = EXPLANATIONS.stream()
                             .filter(each -> message.contains(each.systemMessage()))
                             .findFirst();
                     if (explanation.isPresent()) {

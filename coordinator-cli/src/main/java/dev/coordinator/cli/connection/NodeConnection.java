@@ -83,8 +83,8 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
                 return CallResult.succeeded(response.get());
             } catch (ExecutionException e) {
                 return failed(
-                        e.getCause() instanceof StatusRuntimeException answered
-                                ? answered // Keeps the error details.
+                        e.getCause() instanceof StatusRuntimeException rejection
+                                ? rejection // Keeps the error details.
                                 : Status.fromThrowable(e.getCause()).asRuntimeException());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -133,14 +133,14 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
     private void awaitConnection(Duration timeout) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         Context context = Context.current();
-        Semaphore news = new Semaphore(0);
-        Context.CancellationListener cancelled = ended -> news.release();
+        Semaphore stateChanged = new Semaphore(0);
+        Context.CancellationListener cancelled = ended -> stateChanged.release();
         context.addListener(cancelled, Runnable::run);
         try {
             ConnectivityState state = channel.getState(true);
             while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
-                channel.notifyWhenStateChanged(state, news::release);
-                if (!news.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                channel.notifyWhenStateChanged(state, stateChanged::release);
+                if (!stateChanged.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     throw Status.DEADLINE_EXCEEDED.asRuntimeException();
                 }
                 if (context.isCancelled()) {
@@ -148,9 +148,9 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
                 }
                 state = channel.getState(true);
             }
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw Status.CANCELLED.withCause(hurried).asRuntimeException();
+            throw Status.CANCELLED.withCause(interrupted).asRuntimeException();
         } finally {
             context.removeListener(cancelled);
         }

@@ -67,32 +67,33 @@ final class ClockRateProbe {
     /** The entry gets its time stamp after {@code beforeNanos}, and is applied before {@code afterNanos}. */
     private Optional<TimedStatus> readTime() {
         long before = System.nanoTime();
-        CallResult<?> moved = ask(
+        CallResult<?> barrier = callLeader(
                 PoolServiceGrpc.getListPoolsMethod(),
                 ListPoolsRequest.newBuilder()
                         .setPageSize(1)
                         .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
                         .build());
-        CallResult<StatusResponse> told = ask(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        return moved.response()
-                .flatMap(applied -> told.response())
+        CallResult<StatusResponse> statusResult =
+                callLeader(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        return barrier.response()
+                .flatMap(applied -> statusResult.response())
                 .map(status -> new TimedStatus(status, before, System.nanoTime()));
     }
 
-    private <Q, A> CallResult<A> ask(MethodDescriptor<Q, A> method, Q request) {
+    private <Q, A> CallResult<A> callLeader(MethodDescriptor<Q, A> method, Q request) {
         return cluster.callNode(leader, method, request, cluster.timeout());
     }
 
     private static Optional<ClockRateMeasurement> measurement(TimedStatus start, TimedStatus end) {
-        long least = end.beforeNanos - start.afterNanos;
-        if (!start.status.getNodeId().equals(end.status.getNodeId()) || least <= 0) {
+        long min = end.beforeNanos - start.afterNanos;
+        if (!start.status.getNodeId().equals(end.status.getNodeId()) || min <= 0) {
             return Optional.empty();
         }
         return Optional.of(new ClockRateMeasurement(
                 end.status.getNodeId(),
                 start.status.getTerm() == end.status.getTerm(),
                 Duration.ofMillis(end.status.getClusterTimeMs() - start.status.getClusterTimeMs()),
-                Duration.ofNanos(least),
+                Duration.ofNanos(min),
                 Duration.ofNanos(end.afterNanos - start.beforeNanos)));
     }
 

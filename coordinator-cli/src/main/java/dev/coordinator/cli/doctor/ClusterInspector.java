@@ -29,12 +29,12 @@ public final class ClusterInspector {
      * Sends nothing yet.
      *
      * @param span minimum duration; a longer one compares clock rates more precisely
-     * @param mostPools maximum number of pools to read
+     * @param maxPools maximum number of pools to read
      */
-    public ClusterInspector(ClusterClient cluster, Duration span, int mostPools) {
+    public ClusterInspector(ClusterClient cluster, Duration span, int maxPools) {
         this.cluster = cluster;
         this.span = span;
-        this.maxPools = mostPools;
+        this.maxPools = maxPools;
     }
 
     /**

@@ -43,8 +43,8 @@ public final class DoctorCommand extends CliCommand {
         InspectionData data = context.withCluster(cluster -> new ClusterInspector(cluster, observe, MAX_POOLS)
                 .inspect(context.version(), context.endpointsSource()));
         DoctorReport report = DoctorReport.of(data);
-        context.printResult(report.json(), report.lines(context.screen()));
-        return status(data.verdict(), report).code();
+        context.printResult(report.json(), report.lines(context.layout()));
+        return status(data.quorum(), report).code();
     }
 
     private static ExitStatus status(QuorumStatus quorum, DoctorReport report) {

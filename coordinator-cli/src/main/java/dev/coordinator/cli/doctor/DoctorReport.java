@@ -2,11 +2,11 @@ package dev.coordinator.cli.doctor;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.doctor.Finding.Severity;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
-import dev.coordinator.cli.text.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -21,42 +21,42 @@ import java.util.stream.Stream;
  *
  * @param entries the worst first, then in the order of the checks
  */
-public record DoctorReport(List<Entry> entries) {
+public record DoctorReport(List<CheckFinding> entries) {
 
     /** If a check has more findings of one level than this, the rest is only counted. */
     private static final int MAX_SIMILAR = 10;
 
     private static final int LEVEL_COLUMNS = 9;
 
-    static final List<Check> ALL = List.of(
-            new Check("quorum", NodeChecks::quorum),
-            new Check("one-cluster", NodeChecks::oneCluster),
-            new Check("reachability", NodeChecks::reachability),
-            new Check("steadiness", NodeChecks::stability),
-            new Check("leader-agreement", NodeChecks::leaderAgreement),
-            new Check("same-log", NodeChecks::divergedLogs),
-            new Check("elections", NodeChecks::elections),
-            new Check("membership", NodeChecks::membership),
-            new Check("lag", NodeChecks::lag),
-            new Check("clock-rate", ClockRateProbe::rate),
-            new Check("versions", NodeChecks::versions),
-            new Check("versions", NodeChecks::olderReleases),
-            new Check("change", HostChecks::membership),
-            new Check("disk-latency", HostChecks::diskLatency),
-            new Check("wall-clock", HostChecks::wallClocks),
-            new Check("certificates", HostChecks::expiry),
-            new Check("pools-readable", PoolChecks::readability));
+    static final List<DoctorCheck> ALL = List.of(
+            new DoctorCheck("quorum", NodeChecks::quorum),
+            new DoctorCheck("one-cluster", NodeChecks::oneCluster),
+            new DoctorCheck("reachability", NodeChecks::reachability),
+            new DoctorCheck("steadiness", NodeChecks::stability),
+            new DoctorCheck("leader-agreement", NodeChecks::leaderAgreement),
+            new DoctorCheck("same-log", NodeChecks::divergedLogs),
+            new DoctorCheck("elections", NodeChecks::elections),
+            new DoctorCheck("membership", NodeChecks::membership),
+            new DoctorCheck("lag", NodeChecks::lag),
+            new DoctorCheck("clock-rate", ClockRateProbe::rate),
+            new DoctorCheck("versions", NodeChecks::versions),
+            new DoctorCheck("versions", NodeChecks::olderReleases),
+            new DoctorCheck("change", HostChecks::membership),
+            new DoctorCheck("disk-latency", HostChecks::diskLatency),
+            new DoctorCheck("wall-clock", HostChecks::wallClocks),
+            new DoctorCheck("certificates", HostChecks::expiry),
+            new DoctorCheck("pools-readable", PoolChecks::readability));
 
     /** A finding with the name of its check. */
-    record Entry(String check, Finding finding) {}
+    record CheckFinding(String check, Finding finding) {}
 
     public DoctorReport {
         entries = List.copyOf(entries);
     }
 
     public static DoctorReport of(InspectionData data) {
-        Stream<Entry> found =
-                ALL.stream().flatMap(check -> check.run().apply(data).map(finding -> new Entry(check.name(), finding)));
+        Stream<CheckFinding> found = ALL.stream()
+                .flatMap(check -> check.run().apply(data).map(finding -> new CheckFinding(check.name(), finding)));
         return new DoctorReport(Stream.of(found, HostChecks.findings(data), PoolChecks.findings(data))
                 .flatMap(entries -> entries)
                 .sorted(Comparator.comparing(entry -> entry.finding().severity()))
@@ -66,7 +66,7 @@ public record DoctorReport(List<Entry> entries) {
     /** Pools with problems or warnings, the worst first. */
     public List<String> poolsWithFindings() {
         return entries.stream()
-                .map(Entry::finding)
+                .map(CheckFinding::finding)
                 .filter(finding -> finding.severity() != Severity.OK)
                 .flatMap(finding -> finding.pool().stream())
                 .distinct()
@@ -90,50 +90,50 @@ public record DoctorReport(List<Entry> entries) {
         if (problems + warnings == 0) {
             return "No problems found.";
         }
-        return (problems == 0 ? "No problem" : Words.count(problems, "problem"))
-                + (warnings == 0 ? "" : ", " + Words.count(warnings, "warning")) + ".";
+        return (problems == 0 ? "No problem" : Formats.count(problems, "problem"))
+                + (warnings == 0 ? "" : ", " + Formats.count(warnings, "warning")) + ".";
     }
 
     /** One finding per line. On a terminal the lines are wrapped, and the remedy begins on a new line. */
-    public List<String> lines(Screen screen) {
+    public List<String> lines(TextLayout layout) {
         List<String> lines = new ArrayList<>();
-        lines.addAll(screen.columns().isPresent() ? TextWidth.wrap(summary(), columns(screen)) : List.of(summary()));
+        lines.addAll(layout.columns().isPresent() ? TextWidth.wrap(summary(), columns(layout)) : List.of(summary()));
         Map<String, List<Finding>> alike = entries.stream()
                 .collect(Collectors.groupingBy(
                         entry -> entry.check() + " " + entry.finding().severity(),
                         LinkedHashMap::new,
-                        Collectors.mapping(Entry::finding, Collectors.toList())));
+                        Collectors.mapping(CheckFinding::finding, Collectors.toList())));
         alike.values().forEach(findings -> {
-            findings.stream().limit(MAX_SIMILAR).forEach(finding -> lines.addAll(lines(finding, screen)));
+            findings.stream().limit(MAX_SIMILAR).forEach(finding -> lines.addAll(lines(finding, layout)));
             if (findings.size() > MAX_SIMILAR) {
                 Finding rest = new Finding(
                         findings.get(0).severity(),
                         Finding.POOLS,
                         (findings.size() - MAX_SIMILAR) + " more have the same problem",
                         "to list all: coordctl doctor -o json");
-                lines.addAll(lines(rest, screen));
+                lines.addAll(lines(rest, layout));
             }
         });
         return lines;
     }
 
-    private static List<String> lines(Finding finding, Screen screen) {
+    private static List<String> lines(Finding finding, TextLayout layout) {
         String level = finding.severity().label();
-        String start = screen.style(finding.severity().style(), level) + " ".repeat(LEVEL_COLUMNS - level.length());
+        String start = layout.style(finding.severity().style(), level) + " ".repeat(LEVEL_COLUMNS - level.length());
         String what = SanitizedText.of(finding.subject() + ": " + finding.message());
         String next = finding.remedy().isEmpty() ? "" : SanitizedText.of("fix: " + finding.remedy());
-        if (screen.columns().isEmpty()) {
+        if (layout.columns().isEmpty()) {
             return List.of(start + what + (next.isEmpty() ? "" : "; " + next));
         }
-        List<String> text = new ArrayList<>(TextWidth.wrap(what, columns(screen) - LEVEL_COLUMNS));
-        text.addAll(TextWidth.wrap(next, columns(screen) - LEVEL_COLUMNS));
+        List<String> text = new ArrayList<>(TextWidth.wrap(what, columns(layout) - LEVEL_COLUMNS));
+        text.addAll(TextWidth.wrap(next, columns(layout) - LEVEL_COLUMNS));
         List<String> lines = new ArrayList<>();
         text.forEach(line -> lines.add((lines.isEmpty() ? start : " ".repeat(LEVEL_COLUMNS)) + line));
         return lines;
     }
 
-    private static int columns(Screen screen) {
-        return screen.columns().orElse(Integer.MAX_VALUE);
+    private static int columns(TextLayout layout) {
+        return layout.columns().orElse(Integer.MAX_VALUE);
     }
 
     public Struct json() {
@@ -144,7 +144,7 @@ public record DoctorReport(List<Entry> entries) {
                 .build();
     }
 
-    private static Struct json(Entry entry) {
+    private static Struct json(CheckFinding entry) {
         return new JsonObjectBuilder()
                 .with("level", entry.finding().severity().label())
                 .with("check", entry.check())
@@ -160,5 +160,5 @@ public record DoctorReport(List<Entry> entries) {
      * @param name identifier for scripts; never changes
      * @param run finds problems in the data; returns nothing if the data is not sufficient
      */
-    record Check(String name, Function<InspectionData, Stream<Finding>> run) {}
+    record DoctorCheck(String name, Function<InspectionData, Stream<Finding>> run) {}
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Result of a check for one node, pool or the cluster.
  *
  * @param subject a node's id, an endpoint, "pool orders" or "cluster"
- * @param message the finding, as text that follows {@code where} and a colon
+ * @param message the finding, as text that follows the subject and a colon
  * @param remedy the remedy, if possible a command; empty if there is nothing to do
  */
 record Finding(Severity severity, String subject, String message, String remedy) {

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.ClusterWarnings;
-import dev.coordinator.cli.doctor.DoctorReport.Entry;
+import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.StatusResponse;
@@ -15,14 +15,14 @@ final class HostChecks {
     private HostChecks() {}
 
     /** What the nodes have found about themselves. Whether there is a quorum is better seen from here. */
-    static Stream<Entry> findings(InspectionData data) {
+    static Stream<CheckFinding> findings(InspectionData data) {
         return data.later().stream()
                 .filter(node -> !node.hasLostData())
                 .flatMap(node -> node.status().stream())
                 .flatMap(status -> status.getFindingsList().stream()
                         .filter(finding -> finding.getNodeId().equals(status.getNodeId()))
                         .filter(finding -> !finding.getCheck().equals("quorum"))
-                        .map(finding -> new Entry(finding.getCheck(), Finding.of(status.getNodeId(), finding))));
+                        .map(finding -> new CheckFinding(finding.getCheck(), Finding.of(status.getNodeId(), finding))));
     }
 
     /** The slowest disk, if none is slow. */

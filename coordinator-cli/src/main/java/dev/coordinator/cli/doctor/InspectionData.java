@@ -40,7 +40,7 @@ public record InspectionData(
     }
 
     /** The quorum status, from the second status of the nodes. */
-    public QuorumStatus verdict() {
+    public QuorumStatus quorum() {
         return QuorumStatus.of(later);
     }
 
@@ -63,7 +63,7 @@ public record InspectionData(
 
     /** The leader that a majority follows, if it responded. */
     Optional<StatusResponse> leader() {
-        QuorumStatus quorum = verdict();
+        QuorumStatus quorum = quorum();
         return respondingNodes()
                 .filter(status -> quorum.hasQuorum())
                 .filter(status -> status.getNodeId().equals(quorum.leader()))
@@ -85,8 +85,8 @@ public record InspectionData(
             pools = List.copyOf(pools);
         }
 
-        static PoolReadResult failed(String trouble) {
-            return new PoolReadResult(List.of(), false, "", trouble);
+        static PoolReadResult failed(String problem) {
+            return new PoolReadResult(List.of(), false, "", problem);
         }
     }
 }

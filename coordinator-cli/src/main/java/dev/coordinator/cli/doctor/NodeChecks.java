@@ -2,8 +2,8 @@ package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
@@ -24,8 +24,8 @@ final class NodeChecks {
     static Stream<Finding> reachability(InspectionData data) {
         List<NodeView> silent =
                 data.later().stream().filter(node -> node.status().isEmpty()).toList();
-        long answering = data.respondingNodes().count();
-        if (answering == 0) {
+        long responding = data.respondingNodes().count();
+        if (responding == 0) {
             Finding nothing = Finding.problem(
                     Finding.CLUSTER,
                     "no node responds; the endpoints are from " + data.endpointsSource(),
@@ -35,7 +35,8 @@ final class NodeChecks {
         if (silent.isEmpty()) {
             return Stream.of(Finding.ok(
                     Finding.CLUSTER,
-                    "all nodes respond: " + Words.count(data.respondingMembers().count(), "node")));
+                    "all nodes respond: "
+                            + Formats.count(data.respondingMembers().count(), "node")));
         }
         return silent.stream().map(NodeChecks::unreachable);
     }
@@ -46,11 +47,11 @@ final class NodeChecks {
         return Finding.problem(node.name(), what, remedy(node.error()));
     }
 
-    private static String remedy(String trouble) {
-        if (trouble.contains("certificate") || trouble.contains("TLS")) {
+    private static String remedy(String problem) {
+        if (problem.contains("certificate") || problem.contains("TLS")) {
             return "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
         }
-        return switch (trouble) {
+        return switch (problem) {
             case "connection refused" -> "on its machine run: systemctl status coordinator-server";
             case "unknown host" -> "correct the name in --endpoints, the profile or the node's cluster.nodes";
             case "not a coordinator's gRPC port", "another node responds there" ->
@@ -76,22 +77,22 @@ final class NodeChecks {
     }
 
     static Stream<Finding> oneCluster(InspectionData data) {
-        List<String> clusters = data.verdict().clusters();
+        List<String> clusters = data.quorum().clusters();
         if (clusters.size() < 2) {
             return Stream.empty();
         }
         Map<String, String> members = nodesBy(data.respondingNodes(), StatusResponse::getClusterId);
-        String who = members.entrySet().stream()
+        String details = members.entrySet().stream()
                 .map(cluster -> cluster.getKey() + " (" + cluster.getValue() + ")")
                 .collect(Collectors.joining("; "));
         return Stream.of(Finding.problem(
                 Finding.CLUSTER,
-                "nodes of different clusters respond: " + who,
+                "nodes of different clusters respond: " + details,
                 "use the endpoints of one cluster only: coordctl --endpoints HOST:PORT,... doctor"));
     }
 
     static Stream<Finding> quorum(InspectionData data) {
-        QuorumStatus quorum = data.verdict();
+        QuorumStatus quorum = data.quorum();
         if (quorum.responding() == 0 || quorum.clusters().size() > 1) {
             return Stream.empty();
         }
@@ -119,7 +120,7 @@ final class NodeChecks {
         return Stream.of(Finding.ok(
                 Finding.CLUSTER,
                 quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
-                        + Words.count(spare, "more lost node")));
+                        + Formats.count(spare, "more lost node")));
     }
 
     private static String quorumRemedy(InspectionData data) {
@@ -135,7 +136,7 @@ final class NodeChecks {
     }
 
     static Stream<Finding> leaderAgreement(InspectionData data) {
-        QuorumStatus quorum = data.verdict();
+        QuorumStatus quorum = data.quorum();
         if (!quorum.hasQuorum()) {
             return Stream.empty();
         }
@@ -195,15 +196,15 @@ final class NodeChecks {
     static Stream<Finding> membership(InspectionData data) {
         Map<String, String> lists =
                 nodesBy(data.respondingMembers().filter(status -> !status.getWaitingToBeAdded()), NodeChecks::list);
-        if (lists.size() < 2 || data.verdict().clusters().size() > 1) {
+        if (lists.size() < 2 || data.quorum().clusters().size() > 1) {
             return Stream.empty();
         }
-        String who = lists.entrySet().stream()
+        String details = lists.entrySet().stream()
                 .map(list -> list.getValue() + (list.getValue().contains(",") ? " list " : " lists ") + list.getKey())
                 .collect(Collectors.joining("; "));
         return Stream.of(Finding.warning(
                 Finding.CLUSTER,
-                "the nodes have different lists of nodes and addresses: " + who,
+                "the nodes have different lists of nodes and addresses: " + details,
                 "if a change is running or a node was just started, run this again; a node that keeps an old list"
                         + " doesn't receive data from the leader: coordctl cluster status"));
     }
@@ -227,12 +228,12 @@ final class NodeChecks {
     static Stream<Finding> versions(InspectionData data) {
         Map<String, String> nodes = nodesBy(data.respondingNodes(), StatusResponse::getVersion);
         if (nodes.size() > 1) {
-            String who = nodes.entrySet().stream()
+            String details = nodes.entrySet().stream()
                     .map(version -> version.getKey() + " (" + version.getValue() + ")")
                     .collect(Collectors.joining(", "));
             return Stream.of(Finding.warning(
                     Finding.CLUSTER,
-                    "the nodes run different versions: " + who,
+                    "the nodes run different versions: " + details,
                     "finish the upgrade, one node at a time"));
         }
         return nodes.keySet().stream()
@@ -253,7 +254,7 @@ final class NodeChecks {
                 .mapToLong(StatusResponse::getCommittedIndex)
                 .max()
                 .orElse(0);
-        if (data.verdict().clusters().size() != 1 || data.leader().isEmpty()) {
+        if (data.quorum().clusters().size() != 1 || data.leader().isEmpty()) {
             return Stream.empty();
         }
         List<Finding> late = data.later().stream()
@@ -274,8 +275,9 @@ final class NodeChecks {
     }
 
     /** Ids of the nodes, grouped by a value that they report. */
-    private static Map<String, String> nodesBy(Stream<StatusResponse> answers, Function<StatusResponse, String> value) {
-        return answers.collect(Collectors.groupingBy(
+    private static Map<String, String> nodesBy(
+            Stream<StatusResponse> statuses, Function<StatusResponse, String> value) {
+        return statuses.collect(Collectors.groupingBy(
                 value, TreeMap::new, Collectors.mapping(StatusResponse::getNodeId, Collectors.joining(", "))));
     }
 

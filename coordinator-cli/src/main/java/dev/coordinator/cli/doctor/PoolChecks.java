@@ -1,8 +1,8 @@
 package dev.coordinator.cli.doctor;
 
-import dev.coordinator.cli.doctor.DoctorReport.Entry;
+import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Severity;
@@ -17,17 +17,17 @@ final class PoolChecks {
     static Stream<Finding> readability(InspectionData data) {
         PoolReadResult reading = data.pools();
         if (!reading.error().isEmpty()) {
-            return data.verdict().responding() == 0
+            return data.quorum().responding() == 0
                     ? Stream.empty()
                     : Stream.of(Finding.problem(
                             Finding.POOLS, "can't be read: " + reading.error(), "coordctl pools --stale"));
         }
         String some = reading.truncated() ? "the first " : "";
         Finding read = reading.staleSource().isEmpty()
-                ? Finding.ok(Finding.POOLS, some + Words.count(reading.pools().size(), "pool") + " checked")
+                ? Finding.ok(Finding.POOLS, some + Formats.count(reading.pools().size(), "pool") + " checked")
                 : Finding.warning(
                         Finding.POOLS,
-                        some + Words.count(reading.pools().size(), "pool")
+                        some + Formats.count(reading.pools().size(), "pool")
                                 + " checked with possibly outdated data from "
                                 + reading.staleSource() + ", because there is no quorum",
                         "repair the cluster first, then run coordctl doctor again");
@@ -35,11 +35,11 @@ final class PoolChecks {
     }
 
     /** The most urgent first. */
-    static Stream<Entry> findings(InspectionData data) {
-        Stream<Entry> ofOldNodes = data.pools().pools().stream()
+    static Stream<CheckFinding> findings(InspectionData data) {
+        Stream<CheckFinding> ofOldNodes = data.pools().pools().stream()
                 .filter(pool -> pool.getFindingsCount() == 0 && pool.getState() != PoolState.POOL_STATE_HELD)
-                .map(pool -> new Entry("primary", ofState(pool)));
-        Stream<Entry> found = data.pools().pools().stream()
+                .map(pool -> new CheckFinding("primary", ofState(pool)));
+        Stream<CheckFinding> found = data.pools().pools().stream()
                 .flatMap(pool -> pool.getFindingsList().stream().map(finding -> new PoolFinding(pool, finding)))
                 .filter(each -> each.finding().getSeverity() != Severity.SEVERITY_INFO)
                 // Old data doesn't show whether a check-in is overdue.
@@ -55,13 +55,13 @@ final class PoolChecks {
         String explain = "coordctl explain " + pool.getName();
         return pool.getState() == PoolState.POOL_STATE_VACANT && pool.getInstances() > 0
                 ? Finding.problem(where, "has no primary", explain)
-                : Finding.warning(where, "its state is " + Words.fromEnum(pool.getState()), explain);
+                : Finding.warning(where, "its state is " + Formats.fromEnum(pool.getState()), explain);
     }
 
     private record PoolFinding(Pool pool, dev.coordinator.v1.Finding finding) {
 
-        Entry toEntry() {
-            return new Entry(finding.getCheck(), Finding.of(Finding.pool(pool), finding));
+        CheckFinding toEntry() {
+            return new CheckFinding(finding.getCheck(), Finding.of(Finding.pool(pool), finding));
         }
     }
 }

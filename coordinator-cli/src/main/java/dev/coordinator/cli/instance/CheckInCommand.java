@@ -3,10 +3,10 @@ package dev.coordinator.cli.instance;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
@@ -54,7 +54,7 @@ public final class CheckInCommand extends CliCommand {
                 report.request().setPool(pool).setInstanceId(instance).build();
         CheckInResponse response =
                 context.withCluster(cluster -> cluster.writeOnce(LeaseServiceGrpc.getCheckInMethod(), request));
-        context.printResult(response, describe(response).lines(context.screen()));
+        context.printResult(response, describe(response).lines(context.layout()));
         return (exitRole ? status(response.getRole()) : ExitStatus.OK).code();
     }
 
@@ -93,8 +93,8 @@ public final class CheckInCommand extends CliCommand {
     }
 
     private static String role(CheckInResponse response) {
-        String reason = Words.fromEnum(response.getReason());
-        return Words.fromEnum(response.getRole()) + (reason.isEmpty() ? "" : " (" + reason + ")");
+        String reason = Formats.fromEnum(response.getReason());
+        return Formats.fromEnum(response.getRole()) + (reason.isEmpty() ? "" : " (" + reason + ")");
     }
 
     private static String lease(CheckInResponse response) {

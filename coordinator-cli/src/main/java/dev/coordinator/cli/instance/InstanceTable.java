@@ -1,12 +1,12 @@
 package dev.coordinator.cli.instance;
 
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Eviction;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Role;
@@ -38,16 +38,16 @@ public final class InstanceTable {
      * With the time after which each counts as lost if it doesn't check in; for the primary this is also the end of its
      * lease.
      */
-    public static Table withTimeToLoss(List<Instance> instances, long ttlMillis, boolean roomy) {
+    public static Table withTimeToLoss(List<Instance> instances, long ttlMillis, boolean isWide) {
         return identity()
                 .add(
                         "LOST IN",
                         each -> each.getLive() && !each.getLeft()
                                 ? HumanDuration.rough(Math.max(0, ttlMillis - each.getLastCheckInAgoMs()))
                                 : "")
-                .addIf(roomy, "PRIORITY", Instance::getPriority)
-                .addIf(roomy, "CHECKED IN", InstanceTable::checkedIn)
-                .addIf(roomy, "ADDRESS", Instance::getAddress)
+                .addIf(isWide, "PRIORITY", Instance::getPriority)
+                .addIf(isWide, "CHECKED IN", InstanceTable::checkedIn)
+                .addIf(isWide, "ADDRESS", Instance::getAddress)
                 .add("REASON", InstanceTable::reason)
                 .of(instances);
     }
@@ -55,7 +55,7 @@ public final class InstanceTable {
     private static Columns<Instance> identity() {
         return new Columns<Instance>()
                 .add("INSTANCE", Instance::getInstanceId)
-                .add("ROLE", each -> new Cell(Words.fromEnum(each.getRole()), style(each.getRole())))
+                .add("ROLE", each -> new Cell(Formats.fromEnum(each.getRole()), style(each.getRole())))
                 .add("STATE", InstanceTable::state);
     }
 

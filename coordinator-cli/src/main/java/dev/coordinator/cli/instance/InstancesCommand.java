@@ -5,8 +5,8 @@ import dev.coordinator.cli.command.CommonOptions.ListOptions;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Dispute;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;
@@ -50,10 +50,10 @@ public final class InstancesCommand extends CliCommand {
             return;
         }
         context.print(
-                InstanceTable.of(instances.getInstancesList(), context.wide()).lines(context.screen()));
+                InstanceTable.of(instances.getInstancesList(), context.wide()).lines(context.layout()));
         instances.getInstancesList().stream().filter(Instance::hasDispute).forEach(this::noteDispute);
         if (!instances.getNextPageToken().isEmpty()) {
-            context.printNotice("There are more than " + Words.count(instances.getInstancesCount(), "instance")
+            context.printNotice("There are more than " + Formats.count(instances.getInstancesCount(), "instance")
                     + ". To see more: --limit");
         }
     }
@@ -64,7 +64,7 @@ public final class InstancesCommand extends CliCommand {
                 + ": "
                 + PoolText.incarnation(dispute.getOwnerIncarnation(), dispute.getOwnerAddress()) + " is current, "
                 + PoolText.incarnation(dispute.getOtherIncarnation(), dispute.getOtherAddress()) + " last tried at "
-                + Words.timestamp(dispute.getTime(), context.zone()) + "."));
+                + Formats.timestamp(dispute.getTime(), context.zone()) + "."));
         context.printNotice("Stop one of them, or give it another instance id.");
     }
 }

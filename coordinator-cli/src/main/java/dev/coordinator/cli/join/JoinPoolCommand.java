@@ -77,7 +77,7 @@ public final class JoinPoolCommand extends CliCommand {
         ZonedDateTime now = ZonedDateTime.now(context.zone());
         return context.printEvent(
                 event.json(member, now.toInstant()),
-                () -> context.print(String.join("\n", event.lines(now, context.screen()))));
+                () -> context.print(String.join("\n", event.lines(now, context.layout()))));
     }
 
     private void follow(Membership membership, MembershipEventTracker tracker, CancellationSignal shutdown) {
@@ -90,7 +90,7 @@ public final class JoinPoolCommand extends CliCommand {
             }
             if (!noted && !tracker.hasEverResponded() && System.nanoTime() - noteAt >= 0) {
                 noted = true;
-                MemberOptions.noteNoAnswer(context);
+                MemberOptions.printNoResponseHint(context);
             }
         }
     }

@@ -44,7 +44,7 @@ public final class MemberOptions {
     }
 
     /** Tells the user that no node has responded for a while. */
-    public static void noteNoAnswer(CommandContext context) {
+    public static void printNoResponseHint(CommandContext context) {
         context.printNotice("coordctl: No node has accepted a check-in yet (endpoints from " + context.endpointsSource()
                 + "); retrying.");
         context.printNotice("To check the cluster: coordctl status");

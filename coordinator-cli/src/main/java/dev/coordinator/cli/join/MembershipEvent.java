@@ -3,8 +3,8 @@ package dev.coordinator.cli.join;
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.KnownPrimary;
@@ -82,12 +82,12 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
     }
 
     /** Adds a detail, unless it is empty. */
-    private MembershipEvent with(String fact, String value) {
+    private MembershipEvent with(String detail, String value) {
         if (value.isEmpty()) {
             return this;
         }
         Map<String, String> more = new LinkedHashMap<>(details);
-        more.put(fact, value);
+        more.put(detail, value);
         return new MembershipEvent(name, more, style);
     }
 
@@ -103,22 +103,22 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
     }
 
     /** Time, name, and details as {@code name=value}. One line; on a terminal as many as needed. */
-    List<String> lines(ZonedDateTime when, Screen screen) {
-        String time = screen.logTime(when) + "  ";
+    List<String> lines(ZonedDateTime when, TextLayout layout) {
+        String time = layout.logTime(when) + "  ";
         if (details.isEmpty()) {
-            return List.of(time + screen.style(style, name));
+            return List.of(time + layout.style(style, name));
         }
-        String text = details.entrySet().stream().map(MembershipEvent::fact).collect(Collectors.joining(" "));
+        String text = details.entrySet().stream().map(MembershipEvent::detail).collect(Collectors.joining(" "));
         List<String> lines =
-                screen.hanging(time + TextWidth.pad(name, NAME_WIDTH) + "  ", time.length(), text, Style.PLAIN);
-        lines.set(0, time + screen.style(style, name) + lines.get(0).substring(time.length() + name.length()));
+                layout.hanging(time + TextWidth.pad(name, NAME_WIDTH) + "  ", time.length(), text, Style.PLAIN);
+        lines.set(0, time + layout.style(style, name) + lines.get(0).substring(time.length() + name.length()));
         return lines;
     }
 
-    private static String fact(Map.Entry<String, String> fact) {
-        String value = SanitizedText.of(fact.getValue());
+    private static String detail(Map.Entry<String, String> detail) {
+        String value = SanitizedText.of(detail.getValue());
         boolean bare = value.chars().noneMatch(c -> c == ' ' || c == '"');
-        return fact.getKey() + "=" + (bare ? value : '"' + value.replace('"', '\'') + '"');
+        return detail.getKey() + "=" + (bare ? value : '"' + value.replace('"', '\'') + '"');
     }
 
     /**
@@ -168,8 +168,8 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
 
         synchronized void observe(MemberStatus status) {
             observeFailure(status.failure());
-            boolean onlooker = status.role() == MemberRole.STANDBY || status.role() == MemberRole.UNELECTABLE;
-            if (onlooker && !primary && !isThisInstance(status.primary())) {
+            boolean isStandby = status.role() == MemberRole.STANDBY || status.role() == MemberRole.UNELECTABLE;
+            if (isStandby && !primary && !isThisInstance(status.primary())) {
                 observePrimary(MembershipEvent.standby(status.reason(), status.primary()));
             }
             everResponded |= status.role() != MemberRole.UNKNOWN;
@@ -196,14 +196,15 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
 
         /** A new reason alone is not reported again. */
         private void observePrimary(MembershipEvent seen) {
-            boolean news = standby.map(before -> !who(before).equals(who(seen))).orElse(true);
-            if (news) {
+            boolean isNew = standby.map(before -> !primaryAndEpoch(before).equals(primaryAndEpoch(seen)))
+                    .orElse(true);
+            if (isNew) {
                 standby = Optional.of(seen);
                 listener.accept(seen);
             }
         }
 
-        private static String who(MembershipEvent standby) {
+        private static String primaryAndEpoch(MembershipEvent standby) {
             return standby.details().getOrDefault("primary", "") + " "
                     + standby.details().getOrDefault("epoch", "");
         }

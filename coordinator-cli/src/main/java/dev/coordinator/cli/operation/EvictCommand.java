@@ -81,8 +81,8 @@ public final class EvictCommand extends PoolOperation {
                 .setPool(pool)
                 .setInstanceId(instance)
                 .setIncarnation(run)
-                .setRequestedBy(author.requestedBy(context))
-                .setComment(author.comment())
+                .setRequestedBy(requester.requestedBy(context))
+                .setComment(requester.comment())
                 .build();
         return run == 0
                 ? cluster.writeOnce(PoolOperationsServiceGrpc.getEvictMethod(), request)

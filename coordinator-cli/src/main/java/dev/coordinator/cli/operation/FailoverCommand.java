@@ -50,8 +50,8 @@ public final class FailoverCommand extends PoolOperation {
     public Integer call() {
         try (ClusterClient cluster = context.clusterClient()) {
             PrimaryMove failover = new PrimaryMove(context, cluster, pool);
-            boolean goesOn = !unsafeNow || yes || context.confirm(warning(failover.before()), pool);
-            return (goesOn ? failover.run(move, this::request) : ExitStatus.FAILED).code();
+            boolean isConfirmed = !unsafeNow || yes || context.confirm(warning(failover.before()), pool);
+            return (isConfirmed ? failover.run(move, this::request) : ExitStatus.FAILED).code();
         }
     }
 
@@ -83,8 +83,8 @@ public final class FailoverCommand extends PoolOperation {
                         .setTo(move.to())
                         .setUnsafeNow(unsafeNow)
                         .setEpoch(before.getPrimary().getEpoch())
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build());
         Outlook outlook = response.getOutlook();
         context.printEvent(response, () -> {

@@ -6,8 +6,8 @@ import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DeletePoolRequest;
@@ -37,7 +37,7 @@ public abstract class PoolOperation extends CliCommand {
     String pool = "";
 
     @Mixin
-    final RequesterOptions author = new RequesterOptions();
+    final RequesterOptions requester = new RequesterOptions();
 
     /** Sends a request that is safe to repeat, prints the response as text or JSON, and returns the exit status. */
     final <Q, A extends MessageOrBuilder> int run(MethodDescriptor<Q, A> method, Q request, Function<A, String> text) {
@@ -93,8 +93,8 @@ public abstract class PoolOperation extends CliCommand {
         public Integer call() {
             PauseRequest.Builder request = PauseRequest.newBuilder()
                     .setPool(pool)
-                    .setRequestedBy(author.requestedBy(context))
-                    .setComment(author.comment());
+                    .setRequestedBy(requester.requestedBy(context))
+                    .setComment(requester.comment());
             if (length != null) {
                 request.setForMs(length.toMillis());
             }
@@ -131,8 +131,8 @@ public abstract class PoolOperation extends CliCommand {
                     PoolOperationsServiceGrpc.getResumeMethod(),
                     ResumeRequest.newBuilder()
                             .setPool(pool)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> "Automatic failover is resumed for " + pool + ". " + primary(response.getOutlook()));
         }
@@ -154,8 +154,8 @@ public abstract class PoolOperation extends CliCommand {
                     PoolOperationsServiceGrpc.getCallOffHandoverMethod(),
                     CallOffHandoverRequest.newBuilder()
                             .setPool(pool)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> text(before, response.getOutlook()));
         }
@@ -196,8 +196,8 @@ public abstract class PoolOperation extends CliCommand {
             CordonRequest.Builder request = CordonRequest.newBuilder()
                     .setPool(pool)
                     .setInstanceId(instance)
-                    .setRequestedBy(author.requestedBy(context))
-                    .setComment(author.comment());
+                    .setRequestedBy(requester.requestedBy(context))
+                    .setComment(requester.comment());
             if (length != null) {
                 request.setForMs(length.toMillis());
             }
@@ -237,8 +237,8 @@ public abstract class PoolOperation extends CliCommand {
                     UncordonRequest.newBuilder()
                             .setPool(pool)
                             .setInstanceId(instance)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> instance + " is no longer cordoned. " + primary(response.getOutlook()));
         }
@@ -271,8 +271,8 @@ public abstract class PoolOperation extends CliCommand {
                         PoolOperationsServiceGrpc.getDeletePoolMethod(),
                         DeletePoolRequest.newBuilder()
                                 .setPool(pool)
-                                .setRequestedBy(author.requestedBy(context))
-                                .setComment(author.comment())
+                                .setRequestedBy(requester.requestedBy(context))
+                                .setComment(requester.comment())
                                 .build());
             }
             Outlook outlook = response.getOutlook();
@@ -287,17 +287,18 @@ public abstract class PoolOperation extends CliCommand {
             return 0;
         }
 
-        private List<String> warning(Pool doomed) {
+        private List<String> warning(Pool current) {
             List<String> lines = new ArrayList<>();
             lines.add("This deletes " + pool + " with "
-                    + Words.count(Integer.toUnsignedLong(doomed.getInstances()), "instance") + " (" + doomed.getLive()
+                    + Formats.count(Integer.toUnsignedLong(current.getInstances()), "instance") + " ("
+                    + current.getLive()
                     + " live), its settings and its history.");
-            if (doomed.hasPrimary()) {
-                lines.add(doomed.getPrimary().getInstanceId()
+            if (current.hasPrimary()) {
+                lines.add(current.getPrimary().getInstanceId()
                         + " is the primary and is asked to stop. No lease is granted under this name for "
-                        + HumanDuration.roughAtMost(doomed.getLeaseRemainingMs()) + ", until its lease has ended.");
+                        + HumanDuration.roughAtMost(current.getLeaseRemainingMs()) + ", until its lease has ended.");
             }
-            if (doomed.getLive() > 0) {
+            if (current.getLive() > 0) {
                 lines.add("Stop its instances first: the next check-in creates the pool again, with default settings.");
             }
             return lines;

@@ -36,7 +36,7 @@ final class PrimaryMove {
     private static final Duration RETRY_FOR = Duration.ofMinutes(5);
 
     /** Sends the request and prints the response. */
-    interface Request {
+    interface MoveRequest {
         Outlook send(ClusterClient cluster, Pool before);
     }
 
@@ -63,7 +63,7 @@ final class PrimaryMove {
      *
      * @param options whether to wait for the result; otherwise the command is done when the request is accepted
      */
-    ExitStatus run(MoveOptions options, Request request) {
+    ExitStatus run(MoveOptions options, MoveRequest request) {
         String cursor = options.shouldWait() ? currentCursor() : "";
         Outlook outlook = request.send(cluster, before);
         if (options.shouldWait()) {
@@ -77,7 +77,7 @@ final class PrimaryMove {
     private String currentCursor() {
         CancellationSignal cancellation = new CancellationSignal();
         try {
-            ResumableWatch watch = pursuit(cancellation, "");
+            ResumableWatch watch = newWatch(cancellation, "");
             watch.run(message -> !message.hasSynced());
             return watch.cursor();
         } finally {
@@ -94,27 +94,27 @@ final class PrimaryMove {
         return Duration.ofMillis(untilFree + 2 * settings.getLeaseTtlMs());
     }
 
-    private ExitStatus follow(String cursor, MoveProgress story, Duration expected) {
+    private ExitStatus follow(String cursor, MoveProgress progress, Duration expected) {
         CancellationSignal cancellation = new CancellationSignal();
         context.onInterrupt(cancellation::cancel);
         schedule(expected, () -> warnOfDelay(expected, cancellation));
-        Duration atMost = expected.plus(RETRY_FOR);
-        long endNanos = System.nanoTime() + atMost.toNanos();
-        schedule(atMost, cancellation::cancel);
+        Duration timeout = expected.plus(RETRY_FOR);
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        schedule(timeout, cancellation::cancel);
         try {
-            pursuit(cancellation, cursor).resumed().run(message -> {
-                boolean isRead = !story.accept(message) || print(message);
-                return isRead && !story.isDone();
+            newWatch(cancellation, cursor).resumed().run(message -> {
+                boolean isRead = !progress.accept(message) || print(message);
+                return isRead && !progress.isDone();
             });
-            if (!story.isDone()) {
-                noteItContinues(story);
+            if (!progress.isDone()) {
+                printContinuationHint(progress);
                 return System.nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
-            context.printUnlessJson(story.summary(pool));
-            return story.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
-        } catch (ClusterUnavailableException silence) {
-            noteItContinues(story);
-            throw silence;
+            context.printUnlessJson(progress.summary(pool));
+            return progress.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
+        } catch (ClusterUnavailableException unavailable) {
+            printContinuationHint(progress);
+            throw unavailable;
         } finally {
             cancellation.finish();
         }
@@ -132,12 +132,12 @@ final class PrimaryMove {
         }
     }
 
-    private void noteItContinues(MoveProgress story) {
+    private void printContinuationHint(MoveProgress progress) {
         context.printNotice("coordctl: The operation continues. To see the result: coordctl history " + pool
-                + (story.hasVacated() ? "" : "; to cancel it: coordctl call-off " + pool));
+                + (progress.hasVacated() ? "" : "; to cancel it: coordctl call-off " + pool));
     }
 
-    private ResumableWatch pursuit(CancellationSignal cancellation, String cursor) {
+    private ResumableWatch newWatch(CancellationSignal cancellation, String cursor) {
         WatchRequest request =
                 WatchRequest.newBuilder().setPool(pool).setCursor(cursor).build();
         return new ResumableWatch(
@@ -153,7 +153,7 @@ final class PrimaryMove {
             if (message.hasResync()) {
                 context.printWrapped("Some changes were missed. The current state follows.");
             } else {
-                context.print(PoolText.changeLines(message.getChange(), context.screen(), context.zone()));
+                context.print(PoolText.changeLines(message.getChange(), context.layout(), context.zone()));
             }
         });
     }

@@ -8,10 +8,10 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.pool.ExplainCommand;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.ParsedTime;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
@@ -115,7 +115,7 @@ public final class SwitchoverCommand extends PoolOperation {
             context.print("");
             context.printWrapped("Ranking if " + now.getPrimary().getInstanceId() + " failed now:");
             context.print(
-                    ExplainCommand.candidates(switchoverDryRun.explanation()).lines(context.screen()));
+                    ExplainCommand.candidates(switchoverDryRun.explanation()).lines(context.layout()));
         }
         if (!at.isEmpty()) {
             context.printNotice("This is the result if it ran now. The cluster decides again at the scheduled time.");
@@ -140,8 +140,8 @@ public final class SwitchoverCommand extends PoolOperation {
                 SwitchOverRequest.newBuilder()
                         .setPool(pool)
                         .setTo(move.to())
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build());
         context.printEvent(response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
@@ -177,13 +177,13 @@ public final class SwitchoverCommand extends PoolOperation {
                         .setPool(pool)
                         .setTo(to)
                         .setAt(time)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build());
         context.printResult(response, () -> {
             long remainingMillis = Duration.between(Instant.now(), at).toMillis();
             context.printWrapped(
-                    "A switchover" + targetText(to) + " is scheduled for " + Words.timestamp(time, context.zone())
+                    "A switchover" + targetText(to) + " is scheduled for " + Formats.timestamp(time, context.zone())
                             + ", in " + HumanDuration.roughAtMost(remainingMillis) + ".");
             context.printNotice("To cancel it: coordctl switchover " + pool + " --cancel");
         });
@@ -196,8 +196,8 @@ public final class SwitchoverCommand extends PoolOperation {
                 PoolOperationsServiceGrpc.getCancelSwitchOverMethod(),
                 CancelSwitchOverRequest.newBuilder()
                         .setPool(pool)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build());
         context.printResult(
                 response,
@@ -210,7 +210,7 @@ public final class SwitchoverCommand extends PoolOperation {
 
     private String cancelledText(ScheduledSwitchover scheduled) {
         return "The switchover" + targetText(scheduled.getTo()) + " that " + scheduled.getActor()
-                + " had scheduled for " + Words.timestamp(scheduled.getAt(), context.zone()) + " is cancelled.";
+                + " had scheduled for " + Formats.timestamp(scheduled.getAt(), context.zone()) + " is cancelled.";
     }
 
     private static String targetText(String instance) {
@@ -252,9 +252,9 @@ public final class SwitchoverCommand extends PoolOperation {
             if (!to.isEmpty() && instance.isEmpty()) {
                 return rejected("UNKNOWN_INSTANCE", pool.getName() + " has no instance " + to + ".", explanation);
             }
-            Optional<String> unfit = to.isEmpty() ? Optional.empty() : unfitReason(instance.orElseThrow());
-            if (unfit.isPresent()) {
-                return rejected("UNFIT_TARGET", to + " " + unfit.get() + ".", explanation);
+            Optional<String> invalid = to.isEmpty() ? Optional.empty() : unfitReason(instance.orElseThrow());
+            if (invalid.isPresent()) {
+                return rejected("UNFIT_TARGET", to + " " + invalid.get() + ".", explanation);
             }
             if (!pool.hasPrimary()) {
                 return rejected("NO_PRIMARY", pool.getName() + " has no primary to hand over from.", explanation);

@@ -2,12 +2,12 @@ package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Candidate;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.ExplainRequest;
@@ -66,11 +66,11 @@ public final class ExplainCommand extends CliCommand {
                                     PoolText.describe(each.getChange()),
                                     Style.of(each.getChange().getSeverity())))
                     .of(response.getCourseList())
-                    .lines(context.screen()));
+                    .lines(context.layout()));
         }
         if (response.getCandidatesCount() > 0) {
             context.print("");
-            context.print(candidates(response).lines(context.screen()));
+            context.print(candidates(response).lines(context.layout()));
         }
     }
 
@@ -85,7 +85,7 @@ public final class ExplainCommand extends CliCommand {
     public static Table candidates(ExplainResponse response) {
         return new Columns<Candidate>()
                 .add("CANDIDATE", Candidate::getInstanceId)
-                .add("WHY", each -> each.getText().isEmpty() ? Words.fromEnum(each.getVerdict()) : each.getText())
+                .add("WHY", each -> each.getText().isEmpty() ? Formats.fromEnum(each.getVerdict()) : each.getText())
                 .of(response.getCandidatesList());
     }
 }

@@ -4,8 +4,8 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.ParsedTime;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -73,13 +73,13 @@ public final class HistoryCommand extends CliCommand {
                         .setConsistency(read.consistency())
                         .build());
         List<Change> changes = response.getChangesList().stream()
-                .filter(change -> isYounger(change, from))
+                .filter(change -> isSince(change, from))
                 .toList();
         if (!since.isEmpty()) {
             completeSince(response.getChangesList())
-                    .filter(change -> isYounger(change, from))
+                    .filter(change -> isSince(change, from))
                     .ifPresent(change -> context.printNotice("coordctl: The history before "
-                            + Words.timestamp(change.getTime(), context.zone())
+                            + Formats.timestamp(change.getTime(), context.zone())
                             + " is incomplete, because old changes are deleted."));
         }
         context.printResult(response.toBuilder().clearChanges().addAllChanges(changes), () -> {
@@ -90,13 +90,13 @@ public final class HistoryCommand extends CliCommand {
                                 : "The pool '" + pool + "' had no changes in that time.");
             } else {
                 changes.forEach(change ->
-                        context.print(PoolText.historyLines(change, context.screen(), context.zone(), context.wide())));
+                        context.print(PoolText.historyLines(change, context.layout(), context.zone(), context.wide())));
             }
         });
         return 0;
     }
 
-    private static boolean isYounger(Change change, Instant time) {
+    private static boolean isSince(Change change, Instant time) {
         return !Instant.ofEpochSecond(change.getTime().getSeconds()).isBefore(time);
     }
 

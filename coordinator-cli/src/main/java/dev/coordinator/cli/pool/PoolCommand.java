@@ -3,9 +3,9 @@ package dev.coordinator.cli.pool;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
@@ -51,7 +51,7 @@ public final class PoolCommand extends CliCommand {
                         .setConsistency(read.consistency())
                         .build());
         context.printResult(
-                response, describe(response.getPool(), context.zone()).lines(context.screen()));
+                response, describe(response.getPool(), context.zone()).lines(context.layout()));
         return 0;
     }
 
@@ -60,7 +60,7 @@ public final class PoolCommand extends CliCommand {
         if (pool.hasLastChange()) {
             Change change = pool.getLastChange();
             list.add("Last change", PoolText.describe(change))
-                    .add("", Words.timestamp(change.getTime(), zone))
+                    .add("", Formats.timestamp(change.getTime(), zone))
                     .add("Ranking", PoolText.ranking(change));
         }
         PoolText.addSettings(list, pool.getSettings());
@@ -70,7 +70,9 @@ public final class PoolCommand extends CliCommand {
     /** The current state, without the last change and the settings. */
     public static KeyValueList currentState(KeyValueList list, Pool pool, ZoneId zone) {
         list.add(
-                "State", Words.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : ""), PoolText.style(pool));
+                "State",
+                Formats.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : ""),
+                PoolText.style(pool));
         for (Finding finding : pool.getFindingsList()) {
             list.add("", finding.getText(), Style.of(finding.getSeverity()))
                     .add("", finding.getRemedy().isEmpty() ? "" : "fix: " + finding.getRemedy());
@@ -91,7 +93,7 @@ public final class PoolCommand extends CliCommand {
                 .add("Address", primary.getAddress())
                 .add("Labels", PoolText.labels(primary.getLabelsMap()))
                 .add("Epoch", Long.toString(primary.getEpoch()))
-                .add("Since", Words.timestamp(primary.getSince(), zone));
+                .add("Since", Formats.timestamp(primary.getSince(), zone));
     }
 
     private static String nextInLine(Pool pool) {
@@ -102,7 +104,7 @@ public final class PoolCommand extends CliCommand {
     }
 
     private static String instances(Pool pool) {
-        return Words.count(Integer.toUnsignedLong(pool.getInstances()), "instance") + ", " + pool.getLive() + " live, "
-                + pool.getSuccessors() + " could take over";
+        return Formats.count(Integer.toUnsignedLong(pool.getInstances()), "instance") + ", " + pool.getLive()
+                + " live, " + pool.getSuccessors() + " could take over";
     }
 }

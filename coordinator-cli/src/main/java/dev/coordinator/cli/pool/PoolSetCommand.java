@@ -9,9 +9,9 @@ import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -65,7 +65,7 @@ public final class PoolSetCommand extends CliCommand {
     private boolean yes;
 
     @Mixin
-    private final RequesterOptions author = new RequesterOptions();
+    private final RequesterOptions requester = new RequesterOptions();
 
     @Override
     public Integer call() {
@@ -78,7 +78,7 @@ public final class PoolSetCommand extends CliCommand {
             if (dryRun) {
                 return dryRun(cluster, settings);
             }
-            if (context.screen().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
+            if (context.layout().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
                 return ExitStatus.FAILED.code();
             }
             show(update(cluster, settings, false));
@@ -90,7 +90,7 @@ public final class PoolSetCommand extends CliCommand {
         UpdatePoolSettingsRequest request = UpdatePoolSettingsRequest.newBuilder()
                 .setPool(pool)
                 .setSettings(settings)
-                .setRequestedBy(author.requestedBy(context))
+                .setRequestedBy(requester.requestedBy(context))
                 .setComment(comment(settings))
                 .setValidateOnly(validateOnly)
                 .build();
@@ -106,19 +106,19 @@ public final class PoolSetCommand extends CliCommand {
      */
     private String comment(PoolSettings settings) {
         String set = PoolText.givenSettings(settings);
-        String words = author.comment();
-        if (words.isEmpty() || words.length() > MAX_COMMENT_LENGTH) {
-            return words.isEmpty() ? set : words;
+        String comment = requester.comment();
+        if (comment.isEmpty() || comment.length() > MAX_COMMENT_LENGTH) {
+            return comment.isEmpty() ? set : comment;
         }
         int room = MAX_COMMENT_LENGTH - set.length() - " ()".length();
-        return (words.length() <= room ? words : TextWidth.fit(words, room)) + " (" + set + ")";
+        return (comment.length() <= room ? comment : TextWidth.fit(comment, room)) + " (" + set + ")";
     }
 
     private int dryRun(ClusterClient cluster, PoolSettings settings) {
-        UpdatePoolSettingsResponse foreseen = update(cluster, settings, true);
-        context.printResult(foreseen, () -> {
-            context.print(lines(preview(cluster, foreseen)));
-            warnings(foreseen).forEach(context::printNotice);
+        UpdatePoolSettingsResponse validated = update(cluster, settings, true);
+        context.printResult(validated, () -> {
+            context.print(lines(preview(cluster, validated)));
+            warnings(validated).forEach(context::printNotice);
         });
         context.printNotice("Nothing was changed.");
         return 0;
@@ -126,32 +126,32 @@ public final class PoolSetCommand extends CliCommand {
 
     /** Shows the operator the changes, and asks for confirmation if there are warnings. */
     private boolean isConfirmed(ClusterClient cluster, PoolSettings settings) {
-        UpdatePoolSettingsResponse foreseen = update(cluster, settings, true);
-        List<String> lines = new ArrayList<>(lines(preview(cluster, foreseen)));
-        if (foreseen.getWarningsCount() == 0 || yes) {
+        UpdatePoolSettingsResponse validated = update(cluster, settings, true);
+        List<String> lines = new ArrayList<>(lines(preview(cluster, validated)));
+        if (validated.getWarningsCount() == 0 || yes) {
             lines.forEach(context::printNotice);
             return true;
         }
-        warnings(foreseen).forEach(warning -> lines.addAll(wrapped(warning)));
+        warnings(validated).forEach(warning -> lines.addAll(wrapped(warning)));
         return context.confirm(lines, pool);
     }
 
-    private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse foreseen) {
+    private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse validated) {
         Optional<Pool> before = before(cluster);
         PoolSettings unset = before.isPresent()
                 ? PoolSettings.getDefaultInstance()
                 : update(cluster, PoolSettings.getDefaultInstance(), true).getSettings();
-        return new SettingsPreview(before, unset, foreseen.getSettings());
+        return new SettingsPreview(before, unset, validated.getSettings());
     }
 
     private Optional<Pool> before(ClusterClient cluster) {
         try {
             return Optional.of(PoolQueries.fetch(cluster, pool));
-        } catch (StatusRuntimeException refusal) {
-            if (refusal.getStatus().getCode() == Status.Code.NOT_FOUND) {
+        } catch (StatusRuntimeException rejection) {
+            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
             }
-            throw refusal;
+            throw rejection;
         }
     }
 
@@ -162,14 +162,14 @@ public final class PoolSetCommand extends CliCommand {
         if (changes.isEmpty()) {
             lines.add("These settings have these values already.");
         } else {
-            lines.addAll(changes.lines(new Screen(context.screen().columns(), false)));
+            lines.addAll(changes.lines(new TextLayout(context.layout().columns(), false)));
         }
         preview.consequences().forEach(sentence -> lines.addAll(wrapped(sentence)));
         return lines;
     }
 
     private List<String> wrapped(String sentence) {
-        return TextWidth.wrap(sentence, context.screen().columns().orElse(Integer.MAX_VALUE));
+        return TextWidth.wrap(sentence, context.layout().columns().orElse(Integer.MAX_VALUE));
     }
 
     private static List<String> warnings(UpdatePoolSettingsResponse response) {
@@ -182,7 +182,7 @@ public final class PoolSetCommand extends CliCommand {
         context.printResult(response, () -> {
             KeyValueList list = new KeyValueList().add("Pool", pool);
             PoolText.addSettings(list, response.getSettings());
-            context.print(list.lines(context.screen()));
+            context.print(list.lines(context.layout()));
             warnings(response).forEach(context::printNotice);
         });
     }

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.pool;
 
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -33,12 +33,12 @@ public final class PoolText {
     /** What the node found: "no successor; paused". Without findings the state: "held". */
     public static String summary(Pool pool) {
         String titles = listed(pool).map(Finding::getTitle).collect(Collectors.joining("; "));
-        return titles.isEmpty() ? Words.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : "") : titles;
+        return titles.isEmpty() ? Formats.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : "") : titles;
     }
 
     /** The most urgent part of the summary. */
     public static String mostUrgent(Pool pool) {
-        return listed(pool).findFirst().map(Finding::getTitle).orElseGet(() -> Words.fromEnum(pool.getState()));
+        return listed(pool).findFirst().map(Finding::getTitle).orElseGet(() -> Formats.fromEnum(pool.getState()));
     }
 
     /** The lower, the more urgent; for sorting. Nodes of older releases report no findings, only the state. */
@@ -62,10 +62,10 @@ public final class PoolText {
 
     /** Details for display next to the state: "app-1, epoch 17, 1m 32s of the lease left". */
     public static String sentence(Pool pool) {
-        return who(pool) + (pool.getPaused() ? " (paused)" : "");
+        return holder(pool) + (pool.getPaused() ? " (paused)" : "");
     }
 
-    private static String who(Pool pool) {
+    private static String holder(Pool pool) {
         if (pool.hasPrimary()) {
             return pool.getPrimary().getInstanceId() + ", epoch "
                     + pool.getPrimary().getEpoch() + ", " + HumanDuration.rough(pool.getLeaseRemainingMs())
@@ -95,7 +95,7 @@ public final class PoolText {
         String holder = alarm.getHolder().isEmpty() ? "no instance" : alarm.getHolder();
         return alarm.getInstanceId() + " (" + incarnation(alarm.getIncarnation(), alarm.getAddress())
                 + ") claimed epoch " + Long.toUnsignedString(alarm.getEpoch()) + " while " + holder + " was primary, "
-                + Words.timestamp(alarm.getTime(), zone);
+                + Formats.timestamp(alarm.getTime(), zone);
     }
 
     /** "incarnation 7 at 10.0.0.3:80". */
@@ -128,29 +128,29 @@ public final class PoolText {
             return change.getText();
         }
         String from = change.getFrom().isEmpty() ? "" : " from " + change.getFrom();
-        return Words.fromEnum(change.getKind()) + from + (change.getTo().isEmpty() ? "" : " to " + change.getTo());
+        return Formats.fromEnum(change.getKind()) + from + (change.getTo().isEmpty() ? "" : " to " + change.getTo());
     }
 
     /** "app-2 (chosen), app-3 (lower priority)". */
     static String ranking(Change change) {
         return change.getCandidatesList().stream()
-                .map(each -> each.getInstanceId() + " (" + Words.fromEnum(each.getVerdict()) + ")")
+                .map(each -> each.getInstanceId() + " (" + Formats.fromEnum(each.getVerdict()) + ")")
                 .collect(Collectors.joining(", "));
     }
 
     /** Time and description of a change: one line, more if the terminal is narrow. */
-    public static List<String> changeLines(Change change, Screen screen, ZoneId zone) {
-        return screen.hanging(
-                Words.timestamp(change.getTime(), zone) + "  ",
+    public static List<String> changeLines(Change change, TextLayout layout, ZoneId zone) {
+        return layout.hanging(
+                Formats.timestamp(change.getTime(), zone) + "  ",
                 SanitizedText.of(describe(change)),
                 Style.of(change.getSeverity()));
     }
 
     /** A change with the ranking below it: for grants, or with {@code everyRanking} for each change that has one. */
-    public static List<String> historyLines(Change change, Screen screen, ZoneId zone, boolean everyRanking) {
-        List<String> lines = new ArrayList<>(changeLines(change, screen, zone));
+    public static List<String> historyLines(Change change, TextLayout layout, ZoneId zone, boolean everyRanking) {
+        List<String> lines = new ArrayList<>(changeLines(change, layout, zone));
         if ((everyRanking || change.getKind() == ChangeKind.CHANGE_KIND_GRANTED) && change.getCandidatesCount() > 0) {
-            lines.addAll(screen.hanging(RANKING_INDENT, SanitizedText.of("ranking: " + ranking(change)), Style.PLAIN));
+            lines.addAll(layout.hanging(RANKING_INDENT, SanitizedText.of("ranking: " + ranking(change)), Style.PLAIN));
         }
         return lines;
     }

@@ -4,10 +4,10 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ListOptions;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
 import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -61,10 +61,10 @@ public final class PoolsCommand extends CliCommand {
         List<Pool> sorted = pools.getPoolsList().stream()
                 .sorted(Comparator.comparingInt(PoolText::rank).thenComparing(Pool::getName))
                 .toList();
-        context.print(table(sorted, context.wide(), context.zone()).lines(context.screen()));
+        context.print(table(sorted, context.wide(), context.zone()).lines(context.layout()));
         if (!pools.getNextPageToken().isEmpty()) {
             context.printNotice(
-                    "There are more than " + Words.count(pools.getPoolsCount(), "pool") + ". To see more: --limit");
+                    "There are more than " + Formats.count(pools.getPoolsCount(), "pool") + ". To see more: --limit");
         }
     }
 
@@ -78,7 +78,10 @@ public final class PoolsCommand extends CliCommand {
                 .add("LIVE", pool -> pool.getLive() + " of " + pool.getInstances())
                 .add("SUCCESSORS", pool -> pool.getGrantsNothingForMs() > 0 ? "" : PoolText.successors(pool))
                 .addIf(wide, "ADDRESS", pool -> pool.getPrimary().getAddress())
-                .addIf(wide, "SINCE", pool -> Words.timestamp(pool.getPrimary().getSince(), zone))
+                .addIf(
+                        wide,
+                        "SINCE",
+                        pool -> Formats.timestamp(pool.getPrimary().getSince(), zone))
                 .addIf(wide, "NEXT IN LINE", pool -> String.join(", ", pool.getNextInLineList()))
                 .of(pools);
     }

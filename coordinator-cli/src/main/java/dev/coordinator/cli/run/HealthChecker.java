@@ -1,6 +1,6 @@
 package dev.coordinator.cli.run;
 
-import dev.coordinator.cli.run.ProcessSpec.UnguardedProcess;
+import dev.coordinator.cli.run.ProcessSpec.UnwatchedProcess;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Membership;
 import java.io.IOException;
@@ -15,7 +15,7 @@ final class HealthChecker {
     private final ProcessSpec command;
     private final Duration interval;
     private final Duration timeout;
-    private final HealthState verdict;
+    private final HealthState health;
     private final Consumer<String> reporter;
     private String latestResult = "";
 
@@ -29,7 +29,7 @@ final class HealthChecker {
         this.command = command;
         this.interval = interval;
         this.timeout = timeout;
-        this.verdict = new HealthState(failuresNeeded);
+        this.health = new HealthState(failuresNeeded);
         this.reporter = reporter;
     }
 
@@ -41,7 +41,7 @@ final class HealthChecker {
      */
     boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
         boolean reported = false;
-        while (!verdict.update(runCommand())) {
+        while (!health.update(runCommand())) {
             if (!reported) {
                 reporter.accept(
                         "The health command " + latestResult + "; the instance joins the pool when it succeeds.");
@@ -61,7 +61,7 @@ final class HealthChecker {
                     try {
                         while (true) {
                             TimeUnit.MILLISECONDS.sleep(interval.toMillis());
-                            if (verdict.update(runCommand())) {
+                            if (health.update(runCommand())) {
                                 report(membership);
                             }
                         }
@@ -75,7 +75,7 @@ final class HealthChecker {
     }
 
     private void report(Membership membership) {
-        if (verdict.isHealthy()) {
+        if (health.isHealthy()) {
             reporter.accept("The health command succeeds again; this instance is electable.");
             membership.electable();
         } else {
@@ -86,7 +86,7 @@ final class HealthChecker {
 
     private boolean runCommand() throws InterruptedException {
         try {
-            return awaitExit(UnguardedProcess.start(command, ProcessBuilder.Redirect.DISCARD));
+            return awaitExit(UnwatchedProcess.start(command, ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             latestResult = "can't be run: " + e.getMessage();
             return false;
@@ -103,7 +103,7 @@ final class HealthChecker {
             return false;
         } finally {
             if (process.isAlive()) {
-                UnguardedProcess.kill(process);
+                UnwatchedProcess.kill(process);
             }
         }
     }

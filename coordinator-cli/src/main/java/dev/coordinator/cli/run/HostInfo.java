@@ -19,7 +19,7 @@ final class HostInfo {
 
     private HostInfo() {}
 
-    /** Requires the tools of the guard script, and a clock that counts suspensions of the machine. */
+    /** Requires the tools of the watchdog script, and a clock that counts suspensions of the machine. */
     static void requireTools(String path) {
         if (!Files.isReadable(Path.of("/proc/uptime"))) {
             throw new RunRejectedException(

@@ -43,14 +43,14 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
             Set.of("tini", "docker-init", "podman-init", "dumb-init", "catatonit");
 
     /** A process, read from {@code /proc/PID/stat}. */
-    private record Entry(long process, String state, long parent, long group, long session, long started) {
+    private record ProcessStat(long process, String state, long parent, long group, long session, long started) {
 
-        static Optional<Entry> of(long process) {
+        static Optional<ProcessStat> of(long process) {
             try {
                 String stat = Files.readString(directory(process).resolve("stat"), StandardCharsets.ISO_8859_1);
                 // The name before the parenthesis may contain anything.
                 String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-                return Optional.of(new Entry(
+                return Optional.of(new ProcessStat(
                         process,
                         fields[0],
                         Long.parseLong(fields[1]),
@@ -70,7 +70,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
 
     /** Creates the record of the process that will become the program. */
     static ProcessGroupRecord of(long process) throws IOException {
-        Entry entry = Entry.of(process).orElseThrow(() -> new IOException("it has ended"));
+        ProcessStat entry = ProcessStat.of(process).orElseThrow(() -> new IOException("it has ended"));
         return new ProcessGroupRecord(process, entry.started, currentBoot(), currentNamespace(), endsNamespace());
     }
 
@@ -89,7 +89,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     }
 
     /** Overwrites the record in place, because the file is locked. */
-    void write(Path file, String word) throws IOException {
+    void write(Path file, String startToken) throws IOException {
         String text = String.join(
                 " ",
                 Long.toString(group),
@@ -97,7 +97,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                 bootId,
                 namespace,
                 Boolean.toString(endsWithCoordctl),
-                word);
+                startToken);
         replace(file, text);
     }
 
@@ -130,12 +130,12 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         if (!isOfThisBoot() || !isOfThisNamespace()) {
             return List.of();
         }
-        if (Entry.of(group).filter(first -> first.started != started).isPresent()) {
+        if (ProcessStat.of(group).filter(first -> first.started != started).isPresent()) {
             return List.of(); // The kernel does not reuse the id of a live group or session.
         }
         return processes()
                 .filter(entry -> entry.isAlive() && (entry.group == group || entry.session == group))
-                .map(Entry::process)
+                .map(ProcessStat::process)
                 .toList();
     }
 
@@ -161,7 +161,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
      * Whether the process has the environment of the program, which child processes inherit. The environment of another
      * user's processes is not readable.
      */
-    private static boolean isStartedFor(Entry entry, String pool, String instance) {
+    private static boolean isStartedFor(ProcessStat entry, String pool, String instance) {
         try {
             String environment =
                     "\0" + Files.readString(directory(entry.process).resolve("environ"), StandardCharsets.ISO_8859_1);
@@ -182,10 +182,10 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         return namespace.equals(currentNamespace());
     }
 
-    private static Stream<Entry> processes() {
+    private static Stream<ProcessStat> processes() {
         String[] names = PROC.toFile().list((directory, name) -> Character.isDigit(name.charAt(0)));
         return Stream.of(names == null ? new String[0] : names)
-                .flatMap(name -> Entry.of(Long.parseLong(name)).stream());
+                .flatMap(name -> ProcessStat.of(Long.parseLong(name)).stream());
     }
 
     private static Path directory(long process) {
@@ -214,7 +214,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         if (self == 1) {
             return true;
         }
-        return Entry.of(self).filter(entry -> entry.parent == 1).isPresent()
+        return ProcessStat.of(self).filter(entry -> entry.parent == 1).isPresent()
                 && (Boolean.getBoolean("coordctl.first")
                         || MINIMAL_INITS.contains(
                                 Files.readString(directory(1).resolve("comm")).strip()));

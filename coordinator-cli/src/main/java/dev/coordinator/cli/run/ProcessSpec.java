@@ -52,10 +52,10 @@ record ProcessSpec(List<String> command, Map<String, String> environment, Option
         return new ProcessSpec(command, more, stopSignal, input);
     }
 
-    /** Process in its own session and process group, without a guard: for commands that may outlive the lease. */
-    static final class UnguardedProcess {
+    /** Process in its own session and process group, without a watchdog: for commands that may outlive the lease. */
+    static final class UnwatchedProcess {
 
-        private UnguardedProcess() {}
+        private UnwatchedProcess() {}
 
         static Process start(ProcessSpec spec, ProcessBuilder.Redirect output) throws IOException {
             List<String> command = new ArrayList<>(List.of("setsid"));
@@ -71,7 +71,7 @@ record ProcessSpec(List<String> command, Map<String, String> environment, Option
 
         /** Kills the process and its process group. */
         static void kill(Process process) {
-            GuardProcess.signalDirectly(process.pid(), "KILL");
+            Watchdog.signalDirectly(process.pid(), "KILL");
         }
     }
 }

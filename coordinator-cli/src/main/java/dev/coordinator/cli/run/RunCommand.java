@@ -107,9 +107,9 @@ public final class RunCommand extends CliCommand {
     public Integer call() throws InterruptedException {
         try {
             return run();
-        } catch (RunRejectedException refused) {
-            context.printError(String.valueOf(refused.getMessage()));
-            return refused.status();
+        } catch (RunRejectedException rejected) {
+            context.printError(String.valueOf(rejected.getMessage()));
+            return rejected.status();
         }
     }
 
@@ -124,14 +124,14 @@ public final class RunCommand extends CliCommand {
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
         Optional<HealthChecker> healthChecker = options.health(environment, this::report);
-        RunConfig runConfig = plan(environment);
+        RunConfig runConfig = runConfig(environment);
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, HostInfo.name(), this::report)) {
             return new RunExecution(context, member, directory, healthChecker, token, this::report)
                     .execute(runConfig.withProgramLock(directory.programLock()));
         }
     }
 
-    private RunConfig plan(Map<String, String> environment) {
+    private RunConfig runConfig(Map<String, String> environment) {
         return new RunConfig(
                 new ProcessSpec(command, environment, options.stopSignal(), options.input()),
                 options.onPrimary(environment),
@@ -140,7 +140,7 @@ public final class RunCommand extends CliCommand {
                 options.restarts(RandomGenerator.getDefault()),
                 budget(),
                 Path.of(""),
-                context.screen().columns().isPresent());
+                context.layout().columns().isPresent());
     }
 
     private StopTimeBudget budget() {
@@ -177,7 +177,7 @@ public final class RunCommand extends CliCommand {
 
     /** Time stamp in the format of 'join'; empty for the journal, which adds its own. */
     private String time() {
-        return isJournal() ? "" : context.screen().logTime(ZonedDateTime.now(context.zone())) + " ";
+        return isJournal() ? "" : context.layout().logTime(ZonedDateTime.now(context.zone())) + " ";
     }
 
     /** Whether standard error is connected to the journal: systemd passes its device and inode as DEVICE:INODE. */

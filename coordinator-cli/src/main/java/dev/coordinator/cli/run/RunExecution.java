@@ -27,11 +27,11 @@ final class RunExecution {
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Time that the guard of an earlier run may need, in addition to the stop time, to notice that it has to act. */
-    private static final Duration GUARD_TIMEOUT = Duration.ofSeconds(10);
+    /** Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act. */
+    private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(10);
 
     /** Longer than a change of the leader. */
-    private static final Duration FAILURE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(2);
 
     private final CommandContext context;
     private final Member member;
@@ -61,7 +61,7 @@ final class RunExecution {
         Supervisor supervisor = new Supervisor(runConfig, UptimeClock.system(), reporter);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
         boolean mayBegin = directory.awaitEndOfEarlierPrograms(
-                        runConfig.budget().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal)
+                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal)
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
         if (!mayBegin) {
             return supervisor.signalExitStatus();
@@ -71,7 +71,7 @@ final class RunExecution {
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = coordinator.join(member, run, supervisor);
             healthChecker.ifPresent(each -> each.startReporting(membership));
-            Optional<TokenFileWriter> file = token.map(place -> startTokenFile(place, membership));
+            Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
             try {
                 return supervisor.supervise(membership, new StandbyMonitor(membership, run));
             } finally {
@@ -80,13 +80,13 @@ final class RunExecution {
         }
     }
 
-    private TokenFileWriter startTokenFile(TokenFileConfig place, Membership membership) {
+    private TokenFileWriter startTokenFile(TokenFileConfig config, Membership membership) {
         try {
-            membership.signFor(place.resource());
+            membership.requestSignedTokens(config.resource());
         } catch (IllegalArgumentException e) {
             throw new UsageException("--sign-for: " + e.getMessage() + ".");
         }
-        return TokenFileWriter.start(place.file(), membership::signedFencingToken, reporter);
+        return TokenFileWriter.start(config.file(), membership::signedFencingToken, reporter);
     }
 
     /** Periodic check while this instance is a standby. */
@@ -94,7 +94,7 @@ final class RunExecution {
 
         private final Membership membership;
         private final Incarnation run;
-        private final CheckInFailureReporter failures = new CheckInFailureReporter(FAILURE_PATIENCE, reporter);
+        private final CheckInFailureReporter failures = new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter);
         private final long noteAt = System.nanoTime() + context.timeout().toNanos();
         private boolean registered;
         private boolean noticePrinted;
@@ -112,7 +112,7 @@ final class RunExecution {
             if (role == MemberRole.CLOSED) {
                 throw new RunRejectedException(ExitStatus.FAILED, "The client library has closed the membership.");
             }
-            if (!registered && membership.isSeated()) {
+            if (!registered && membership.isRegistered()) {
                 registered = true;
                 directory.recordRegistration(run);
             }
@@ -120,7 +120,7 @@ final class RunExecution {
             failures.observe(status.failure());
             if (!noticePrinted && role == MemberRole.UNKNOWN && System.nanoTime() - noteAt >= 0) {
                 noticePrinted = true;
-                MemberOptions.noteNoAnswer(context);
+                MemberOptions.printNoResponseHint(context);
             }
         }
 
@@ -138,17 +138,17 @@ final class RunExecution {
 
     /**
      * Reports why check-ins fail: each kind of reason once, until a check-in succeeds. A failure that ends sooner than
-     * the given patience is not reported.
+     * the given duration is not reported.
      */
     static final class CheckInFailureReporter {
 
-        private final Duration patience;
+        private final Duration minDuration;
         private final Consumer<String> reporter;
         private final Set<String> reported = new HashSet<>();
         private OptionalLong failingSince = OptionalLong.empty();
 
-        CheckInFailureReporter(Duration patience, Consumer<String> reporter) {
-            this.patience = patience;
+        CheckInFailureReporter(Duration minDuration, Consumer<String> reporter) {
+            this.minDuration = minDuration;
             this.reporter = reporter;
         }
 
@@ -164,7 +164,7 @@ final class RunExecution {
             }
             long now = System.nanoTime();
             failingSince = OptionalLong.of(failingSince.orElse(now));
-            if (now - failingSince.getAsLong() >= patience.toNanos() && reported.add(kind(failure.get()))) {
+            if (now - failingSince.getAsLong() >= minDuration.toNanos() && reported.add(kind(failure.get()))) {
                 reporter.accept("Check-ins fail: " + SanitizedText.of(failure.get()) + "; retrying.");
             }
         }

@@ -30,7 +30,7 @@ import java.util.zip.CRC32;
  * State directory of one instance on this host: three files named after the instance, in a directory for the pool.
  *
  * <p>{@code .lock} is locked by the one {@code coordctl run} of the instance. {@code .program} is locked, shared, by
- * every guard and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may close the
+ * every watchdog and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may close the
  * file. {@code .state} contains the {@link RunHistory} and is replaced as a whole.
  *
  * <p>An earlier run is reported as dead only by a run that has the first lock, has found the second one free, and finds
@@ -39,21 +39,21 @@ import java.util.zip.CRC32;
 final class StateDirectory implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration MAX_LOOK = Duration.ofSeconds(5);
+    private static final Duration LOCK_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Path state;
     private final Path programLock;
     private final FileChannel lockChannel;
     private final Consumer<String> reporter;
-    private RunHistory memory;
+    private RunHistory history;
     private boolean earlierRunsEnded = true;
 
     private StateDirectory(
-            Path state, Path programLock, FileChannel lockChannel, RunHistory memory, Consumer<String> reporter) {
+            Path state, Path programLock, FileChannel lockChannel, RunHistory history, Consumer<String> reporter) {
         this.state = state;
         this.programLock = programLock;
         this.lockChannel = lockChannel;
-        this.memory = memory;
+        this.history = history;
         this.reporter = reporter;
     }
 
@@ -75,9 +75,9 @@ final class StateDirectory implements AutoCloseable {
                     Files.createFile(program);
                 }
                 ProcessGroupRecord.reserve(program);
-                RunHistory nothing = new RunHistory(pool, instance, host, List.of());
-                RunHistory memory = read(state, nothing, reporter);
-                return new StateDirectory(state, program, channel, memory, reporter);
+                RunHistory empty = new RunHistory(pool, instance, host, List.of());
+                RunHistory history = read(state, empty, reporter);
+                return new StateDirectory(state, program, channel, history, reporter);
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
@@ -97,11 +97,11 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Waits until no program of an earlier run is alive: its guard may still be stopping it.
+     * Waits until no program of an earlier run is alive: its watchdog may still be stopping it.
      *
      * @param ends waits this long, and returns true if the run is to end
      * @return false if the run is to end
-     * @throws RunRejectedException when a program is still alive after {@code patience}
+     * @throws RunRejectedException when a program is still alive after {@code timeout}
      */
     boolean awaitEndOfEarlierPrograms(Duration timeout, Predicate<Duration> ends) {
         try {
@@ -125,7 +125,7 @@ final class StateDirectory implements AutoCloseable {
                     .orElse(List.of());
             throw new RunRejectedException(
                     ExitStatus.PRECONDITION,
-                    "A program of an earlier run of " + memory.instance() + " of " + memory.pool()
+                    "A program of an earlier run of " + history.instance() + " of " + history.pool()
                             + " is still alive on this host: "
                             + (living.isEmpty()
                                     ? "it has " + programLock + " open ('fuser " + programLock + "' shows the process)"
@@ -142,7 +142,7 @@ final class StateDirectory implements AutoCloseable {
      */
     private boolean haveEarlierRunsEnded() throws IOException {
         Optional<String> doubt = ProcessGroupRecord.read(programLock)
-                .flatMap(record -> record.possibleSurvivor(memory.pool(), memory.instance()));
+                .flatMap(record -> record.possibleSurvivor(history.pool(), history.instance()));
         doubt.ifPresent(why -> reporter.accept(why + ". The lease of that run has to expire first."));
         return doubt.isEmpty();
     }
@@ -153,10 +153,10 @@ final class StateDirectory implements AutoCloseable {
      */
     Incarnation recordNewRun() {
         Incarnation run = Incarnation.random();
-        List<Long> dead = earlierRunsEnded ? memory.runs() : List.of();
-        if (dead.size() > Incarnation.MOST_SUPERSEDED) {
+        List<Long> dead = earlierRunsEnded ? history.runs() : List.of();
+        if (dead.size() > Incarnation.MAX_SUPERSEDED) {
             List<Long> fewer = new ArrayList<>(dead.subList(0, 1));
-            fewer.addAll(dead.subList(dead.size() - Incarnation.MOST_SUPERSEDED + 1, dead.size()));
+            fewer.addAll(dead.subList(dead.size() - Incarnation.MAX_SUPERSEDED + 1, dead.size()));
             dead = fewer;
         }
         List<Long> all = new ArrayList<>(dead);
@@ -171,13 +171,13 @@ final class StateDirectory implements AutoCloseable {
     }
 
     private void saveRuns(List<Long> runs) {
-        RunHistory next = memory.withRuns(runs);
+        RunHistory next = history.withRuns(runs);
         try {
             replace(state, next.text());
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't write " + state + ": " + e);
         }
-        memory = next;
+        history = next;
     }
 
     private boolean isProgramGone() throws IOException {
@@ -194,7 +194,7 @@ final class StateDirectory implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            return flock.waitFor(MAX_LOOK.toMillis(), TimeUnit.MILLISECONDS) && flock.exitValue() == 0;
+            return flock.waitFor(LOCK_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) && flock.exitValue() == 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -225,32 +225,32 @@ final class StateDirectory implements AutoCloseable {
         return channel;
     }
 
-    private static RunHistory read(Path state, RunHistory nothing, Consumer<String> reporter) throws IOException {
+    private static RunHistory read(Path state, RunHistory empty, Consumer<String> reporter) throws IOException {
         if (!Files.exists(state)) {
-            return nothing;
+            return empty;
         }
         String text = new String(Files.readAllBytes(state), StandardCharsets.UTF_8);
-        RunHistory.ParseResult parseResult = RunHistory.read(text, nothing.pool(), nothing.instance());
+        RunHistory.ParseResult parseResult = RunHistory.read(text, empty.pool(), empty.instance());
         if (parseResult instanceof RunHistory.ParseResult.Foreign foreign) {
             throw new RunRejectedException(
                     ExitStatus.FAILED,
                     state + " does not belong to this instance: " + foreign.why()
                             + ". It was not changed: move it away, or choose another --state-dir.");
         }
-        if (parseResult instanceof RunHistory.ParseResult.Valid valid) {
-            if (valid.memory().host().equals(nothing.host())) {
-                return valid.memory();
+        if (parseResult instanceof RunHistory.ParseResult.Parsed valid) {
+            if (valid.history().host().equals(empty.host())) {
+                return valid.history();
             }
             reporter.accept(
-                    state + " was written on another host (" + valid.memory().host()
+                    state + " was written on another host (" + valid.history().host()
                             + "), or before the last boot of this one, so it is ignored. The lease of an earlier run"
                             + " has to expire first.");
-            return nothing;
+            return empty;
         }
         if (parseResult instanceof RunHistory.ParseResult.Corrupt) {
             reporter.accept(state
                     + " is damaged, so earlier runs are unknown. The lease of an earlier run has to expire first.");
-            return nothing;
+            return empty;
         }
         throw new IllegalStateException("unknown result " + parseResult);
     }
@@ -304,7 +304,7 @@ final class StateDirectory implements AutoCloseable {
         /** Result of parsing a state file. */
         sealed interface ParseResult {
 
-            record Valid(RunHistory memory) implements ParseResult {}
+            record Parsed(RunHistory history) implements ParseResult {}
 
             /** Incomplete or damaged file of coordctl; it says nothing. */
             record Corrupt() implements ParseResult {}
@@ -336,15 +336,15 @@ final class StateDirectory implements AutoCloseable {
                 return new ParseResult.Corrupt();
             }
             List<String> lines = text.lines().toList();
-            RunHistory memory = new RunHistory(
+            RunHistory history = new RunHistory(
                     after("pool ", lines.get(1)),
                     after("instance ", lines.get(2)),
                     after("host ", lines.get(3)),
                     numbers(after("runs", lines.get(4))));
-            boolean ours = memory.pool.equals(pool) && memory.instance.equals(instance);
+            boolean ours = history.pool.equals(pool) && history.instance.equals(instance);
             return ours
-                    ? new ParseResult.Valid(memory)
-                    : new ParseResult.Foreign("it belongs to " + memory.instance + " of " + memory.pool);
+                    ? new ParseResult.Parsed(history)
+                    : new ParseResult.Foreign("it belongs to " + history.instance + " of " + history.pool);
         }
 
         private static String after(String key, String line) {

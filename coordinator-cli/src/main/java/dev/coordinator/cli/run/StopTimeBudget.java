@@ -68,14 +68,14 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
             Duration stop = asked.orElse(DEFAULT);
             return new StopTimeBudget(stop, stop, true);
         }
-        Duration most = leaseSettings.get().maxStopTime();
-        if (most.isNegative() || most.isZero()) {
+        Duration max = leaseSettings.get().maxStopTime();
+        if (max.isNegative() || max.isZero()) {
             throw new IllegalArgumentException("the pool's lease is too short to run a program: half of lease_ttl -"
                     + " safety_margin - check_in_interval must be above " + exact(RESERVE) + ", with "
                     + leaseSettings.get().describe());
         }
-        if (asked.filter(stop -> stop.compareTo(most) > 0).isPresent()) {
-            throw new IllegalArgumentException("--stop-timeout must be at most " + exact(most) + ", was "
+        if (asked.filter(stop -> stop.compareTo(max) > 0).isPresent()) {
+            throw new IllegalArgumentException("--stop-timeout must be at most " + exact(max) + ", was "
                     + exact(asked.get()) + ": half of lease_ttl - safety_margin - check_in_interval, less "
                     + exact(RESERVE) + " for KILL; the pool has "
                     + leaseSettings.get().describe());
@@ -83,7 +83,7 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
         if (asked.isPresent()) {
             return new StopTimeBudget(asked.get());
         }
-        Duration stop = min(DEFAULT, most);
+        Duration stop = min(DEFAULT, max);
         Duration margin = leaseSettings.get().margin();
         return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
     }
@@ -91,8 +91,8 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
     /** Reduces the time to a third of a lease, if settings were unknown or have changed. */
     StopTimeBudget cappedFor(Duration lease) {
         Duration third = lease.dividedBy(3).minus(RESERVE);
-        Duration most = third.isNegative() ? Duration.ZERO : third;
-        return stop.compareTo(most) <= 0 ? this : new StopTimeBudget(most, min(beforeLeaseEnd, most), provisional);
+        Duration max = third.isNegative() ? Duration.ZERO : third;
+        return stop.compareTo(max) <= 0 ? this : new StopTimeBudget(max, min(beforeLeaseEnd, max), provisional);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.run.ProcessSpec.UnguardedProcess;
+import dev.coordinator.cli.run.ProcessSpec.UnwatchedProcess;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.text.HumanDuration;
@@ -33,13 +33,13 @@ final class Supervisor implements PrimaryListener {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
 
-    /** How late the guard may kill a program before the supervisor does, in hundredths of a second. */
-    private static final int GUARD_GRACE = 10;
+    /** How late the watchdog may kill a program before the supervisor does, in hundredths of a second. */
+    private static final int WATCHDOG_GRACE = 10;
 
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** Reason for the end of the program if the host could not start it, or a guard for it, while the lease lasted. */
+    /** Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted. */
     private static final String UNGUARDED = "UNGUARDED";
 
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
@@ -117,12 +117,12 @@ final class Supervisor implements PrimaryListener {
     /**
      * Runs until a signal ends the run, the program has ended for good, or another run has replaced this one.
      *
-     * @param look called periodically while there is nothing to run
+     * @param onIdle called periodically while there is nothing to run
      * @return the exit status
      */
-    synchronized int supervise(Membership membership, Runnable look) {
+    synchronized int supervise(Membership membership, Runnable onIdle) {
         while (endingSignal.isEmpty() && !superseded) {
-            look.run();
+            onIdle.run();
             Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
             lease.ifPresent(leaseDurations::observe);
             if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
@@ -157,7 +157,8 @@ final class Supervisor implements PrimaryListener {
                     .onStandby()
                     .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason())));
             if (term.stopReason().equals(UNGUARDED)) {
-                reporter.accept("This host could not start the program or its guard in time; handing the lease over.");
+                reporter.accept(
+                        "This host could not start the program or its watchdog in time; handing the lease over.");
                 released = Optional.of(epoch);
                 membership.release();
             }
@@ -203,14 +204,14 @@ final class Supervisor implements PrimaryListener {
 
     private void runOnStandbyHook(ProcessSpec hook) {
         try {
-            Process process = UnguardedProcess.start(hook, ProcessBuilder.Redirect.INHERIT);
+            Process process = UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT);
             wakeOnExit(process);
             long end = System.nanoTime() + runConfig.hookTimeout().toNanos();
             while (process.isAlive() && System.nanoTime() - end < 0) {
                 pause(POLL_INTERVAL);
             }
             if (process.isAlive()) {
-                UnguardedProcess.kill(process);
+                UnwatchedProcess.kill(process);
                 reporter.accept("The on-standby hook exceeded its time limit and was killed.");
             } else if (process.exitValue() != 0) {
                 reporter.accept("The on-standby hook exited with " + process.exitValue() + ".");
@@ -256,7 +257,7 @@ final class Supervisor implements PrimaryListener {
 
         /** Runs the on-primary hook. The program is started whatever its result. */
         void runOnPrimaryHook(ProcessSpec hook) {
-            Optional<GuardedProcess> ended = runProcess(hook, runConfig.hookTimeout());
+            Optional<WatchedProcess> ended = runProcess(hook, runConfig.hookTimeout());
             ended.filter(process -> process.exitStatus() != 0)
                     .ifPresent(process ->
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
@@ -267,7 +268,7 @@ final class Supervisor implements PrimaryListener {
             String cause = "GRANTED";
             while (true) {
                 long started = uptimeClock.hundredths();
-                Optional<GuardedProcess> ended =
+                Optional<WatchedProcess> ended =
                         runProcess(runConfig.program().forLease(epoch.toString(), cause), NO_TIMEOUT);
                 if (!stopReason.isEmpty()) {
                     boolean last = endingSignal.isPresent() && ended.isPresent();
@@ -296,10 +297,10 @@ final class Supervisor implements PrimaryListener {
          *
          * @return empty if it had to stop before it was started, or could not be started
          */
-        private Optional<GuardedProcess> runProcess(ProcessSpec spec, Duration longest) {
+        private Optional<WatchedProcess> runProcess(ProcessSpec spec, Duration longest) {
             long lastTry = currentDeadlines().stopAt();
             while (!mustStop(currentDeadlines())) {
-                Optional<GuardedProcess> ended = startOnce(spec, longest);
+                Optional<WatchedProcess> ended = startOnce(spec, longest);
                 if (ended.isPresent()) {
                     return ended;
                 }
@@ -313,10 +314,10 @@ final class Supervisor implements PrimaryListener {
             return Optional.empty();
         }
 
-        private Optional<GuardedProcess> startOnce(ProcessSpec spec, Duration longest) {
-            GuardedProcess process;
+        private Optional<WatchedProcess> startOnce(ProcessSpec spec, Duration longest) {
+            WatchedProcess process;
             try {
-                process = GuardedProcess.start(spec, runConfig.programLock(), budget.stop(), currentDeadlines());
+                process = WatchedProcess.start(spec, runConfig.programLock(), budget.stop(), currentDeadlines());
             } catch (IOException e) {
                 reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
                 return Optional.empty();
@@ -327,10 +328,10 @@ final class Supervisor implements PrimaryListener {
                 kill(process);
                 throw unexpected;
             }
-            return Optional.of(process).filter(GuardedProcess::hasStarted);
+            return Optional.of(process).filter(WatchedProcess::hasStarted);
         }
 
-        private void follow(GuardedProcess process, Duration longest) {
+        private void follow(WatchedProcess process, Duration longest) {
             wakeOnExit(process.process());
             long end = System.nanoTime() + longest.toNanos();
             boolean timedOut = false;
@@ -340,7 +341,7 @@ final class Supervisor implements PrimaryListener {
                 }
                 timedOut = System.nanoTime() - end >= 0;
                 StopDeadlines deadlines = currentDeadlines();
-                if (process.isUnguarded() && !mustStop(deadlines)) {
+                if (process.isUnwatched() && !mustStop(deadlines)) {
                     stopReason = UNGUARDED;
                 }
                 if (!mustStop(deadlines) && !timedOut) {
@@ -360,17 +361,17 @@ final class Supervisor implements PrimaryListener {
          * Kills the process and waits for its end, whatever the state of clock and lease: an internal error releases
          * the lease, and no process may be alive then.
          */
-        private void kill(GuardedProcess process) {
+        private void kill(WatchedProcess process) {
             process.kill();
             pause(POLL_INTERVAL);
             while (process.isAlive()) {
-                process.killWithoutGuard();
+                process.killWithoutWatchdog();
                 pause(POLL_INTERVAL);
             }
             process.finish();
         }
 
-        private void stop(GuardedProcess process) {
+        private void stop(WatchedProcess process) {
             long kill = Math.min(
                     uptimeClock.hundredths() + budget.stopHundredths(),
                     currentDeadlines().killAt());
@@ -380,14 +381,14 @@ final class Supervisor implements PrimaryListener {
                         ? Math.min(kill, now)
                         : Math.min(kill, Math.max(now, currentDeadlines().killAt()));
                 process.stop(endingSignal.filter(ENDING_SIGNALS::contains), kill);
-                if (now > kill + GUARD_GRACE) {
-                    process.killWithoutGuard();
+                if (now > kill + WATCHDOG_GRACE) {
+                    process.killWithoutWatchdog();
                 }
                 pause(POLL_INTERVAL);
             }
         }
 
-        private void forward(GuardedProcess process) {
+        private void forward(WatchedProcess process) {
             while (process.hasStarted() && !signals.isEmpty()) {
                 process.signal(signals.remove());
             }

@@ -6,9 +6,9 @@ import java.util.List;
 /** List of names and values, one per line, with aligned values. Entries without a value are omitted. */
 public final class KeyValueList {
 
-    private record Entry(String name, String value, Style style) {}
+    private record KeyValue(String name, String value, Style style) {}
 
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<KeyValue> entries = new ArrayList<>();
 
     public KeyValueList add(String name, String value) {
         return add(name, value, Style.PLAIN);
@@ -16,13 +16,13 @@ public final class KeyValueList {
 
     public KeyValueList add(String name, String value, Style style) {
         if (!value.isEmpty()) {
-            entries.add(new Entry(name, SanitizedText.of(value), style));
+            entries.add(new KeyValue(name, SanitizedText.of(value), style));
         }
         return this;
     }
 
     /** All lines, without line breaks. */
-    public List<String> lines(Screen screen) {
+    public List<String> lines(TextLayout layout) {
         int names = entries.stream()
                         .mapToInt(entry -> TextWidth.of(entry.name()))
                         .max()
@@ -30,7 +30,7 @@ public final class KeyValueList {
                 + 2;
         return entries.stream()
                 .flatMap(entry ->
-                        screen.hanging(TextWidth.pad(entry.name(), names), entry.value(), entry.style()).stream())
+                        layout.hanging(TextWidth.pad(entry.name(), names), entry.value(), entry.style()).stream())
                 .toList();
     }
 }

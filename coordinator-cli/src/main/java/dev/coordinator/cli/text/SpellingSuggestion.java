@@ -16,10 +16,10 @@ public final class SpellingSuggestion {
     /** The known word that needs the fewest corrections; empty if none is similar. */
     public static Optional<String> of(String typed, Collection<String> known) {
         int letters = typed.replace("-", "").length();
-        int bearable = letters == 1 ? 0 : Math.max(1, letters / 3);
+        int maxDistance = letters == 1 ? 0 : Math.max(1, letters / 3);
         return known.stream()
                 .min(Comparator.comparingInt(word -> distance(typed, word)))
-                .filter(word -> distance(typed, word) <= bearable);
+                .filter(word -> distance(typed, word) <= maxDistance);
     }
 
     /** A prefix of a word counts as one correction. */

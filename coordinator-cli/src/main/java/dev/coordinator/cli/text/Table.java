@@ -40,16 +40,16 @@ public final class Table {
     }
 
     /** All lines, without line breaks. */
-    public List<String> lines(Screen screen) {
-        int[] widths = widths(screen);
+    public List<String> lines(TextLayout layout) {
+        int[] widths = widths(layout);
         List<String> lines = new ArrayList<>();
-        for (List<Integer> columns : tables(widths, screen.columns().orElse(Integer.MAX_VALUE))) {
+        for (List<Integer> columns : tables(widths, layout.columns().orElse(Integer.MAX_VALUE))) {
             if (!lines.isEmpty()) {
                 lines.add("");
             }
             lines.add(line(
-                    headings.stream().map(text -> new Cell(text, Style.HEADING)).toList(), columns, widths, screen));
-            rows.forEach(row -> lines.add(line(row, columns, widths, screen)));
+                    headings.stream().map(text -> new Cell(text, Style.HEADING)).toList(), columns, widths, layout));
+            rows.forEach(row -> lines.add(line(row, columns, widths, layout)));
         }
         return lines;
     }
@@ -72,19 +72,19 @@ public final class Table {
         return tables;
     }
 
-    private static String line(List<Cell> row, List<Integer> columns, int[] widths, Screen screen) {
+    private static String line(List<Cell> row, List<Integer> columns, int[] widths, TextLayout layout) {
         StringBuilder line = new StringBuilder();
         for (int column : columns) {
             Cell cell = row.get(column);
             String text = TextWidth.fitCell(cell.text(), widths[column]);
-            line.append(screen.style(cell.style(), text))
+            line.append(layout.style(cell.style(), text))
                     .append(" ".repeat(widths[column] - TextWidth.of(text)))
                     .append(GAP);
         }
         return line.toString().stripTrailing();
     }
 
-    private int[] widths(Screen screen) {
+    private int[] widths(TextLayout layout) {
         int[] widths = new int[headings.size()];
         for (int column = 0; column < widths.length; column++) {
             int index = column;
@@ -95,7 +95,7 @@ public final class Table {
                             .max()
                             .orElse(0));
         }
-        screen.columns().ifPresent(columns -> narrow(widths, columns));
+        layout.columns().ifPresent(columns -> narrow(widths, columns));
         return widths;
     }
 
@@ -115,8 +115,8 @@ public final class Table {
         int room = columns - GAP.length();
         int first = Math.min(widths[0], room / 2);
         for (int column = 0; column < widths.length; column++) {
-            int most = column == 0 ? first : room - first;
-            widths[column] = excess > 0 ? Math.min(widths[column], most) : narrowed[column];
+            int max = column == 0 ? first : room - first;
+            widths[column] = excess > 0 ? Math.min(widths[column], max) : narrowed[column];
         }
     }
 

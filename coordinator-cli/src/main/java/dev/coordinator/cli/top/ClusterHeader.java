@@ -9,7 +9,7 @@ import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.v1.StatusResponse;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Header of the screen: quorum, rates, age of the data, and nodes. */
-record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canvas canvas) {
+record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, ScreenSize size) {
 
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
@@ -36,18 +36,18 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canva
      * @param source source of the data below the header
      */
     List<String> lines(DataSource source) {
-        List<String> lines = new ArrayList<>(canvas.paragraph(style(), clock() + "  " + verdict(), 3));
-        String pace = Stream.of(rates(), source.isStale() ? "" : read(source))
+        List<String> lines = new ArrayList<>(size.paragraph(style(), clock() + "  " + quorumSummary(), 3));
+        String activity = Stream.of(rates(), source.isStale() ? "" : read(source))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        if (!pace.isEmpty()) {
-            lines.add(canvas.line(Style.PLAIN, pace));
+        if (!activity.isEmpty()) {
+            lines.add(size.line(Style.PLAIN, activity));
         }
         if (source.isStale()) {
-            lines.addAll(canvas.paragraph(Style.BAD, stale(source), 4));
+            lines.addAll(size.paragraph(Style.BAD, stale(source), 4));
         }
-        if (canvas.rows() >= ROWS_FOR_NODES && !snapshot.nodes().isEmpty()) {
-            lines.addAll(nodes().lines(canvas.screen()));
+        if (size.rows() >= ROWS_FOR_NODES && !snapshot.nodes().isEmpty()) {
+            lines.addAll(nodes().lines(size.layout()));
         }
         return lines;
     }
@@ -56,7 +56,7 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canva
         return CLOCK.format(now.wallTime().atZone(zone));
     }
 
-    private String verdict() {
+    private String quorumSummary() {
         return snapshot.quorumStatus()
                 .map(quorum -> quorum.responding() == 0 ? "No node responds." : quorum.summary())
                 .orElse("Connecting...");
@@ -107,14 +107,14 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Canva
                 .mapToLong(StatusResponse::getCommittedIndex)
                 .max()
                 .orElse(0);
-        boolean roomy = canvas.columns() >= COLUMNS_FOR_ADDRESSES;
+        boolean isWide = size.columns() >= COLUMNS_FOR_ADDRESSES;
         return new Columns<NodeView>()
                 .add("NODE", NodeView::nodeId)
                 .add("ROLE", NodeTable::role)
-                .addIf(roomy, "TERM", node -> node.status().map(StatusResponse::getTerm))
+                .addIf(isWide, "TERM", node -> node.status().map(StatusResponse::getTerm))
                 .add("BEHIND", node -> node.status().map(status -> Math.max(0, committed - status.getAppliedIndex())))
-                .addIf(roomy, "UP", NodeTable::uptime)
-                .addIf(roomy, "API", NodeView::apiAddress)
+                .addIf(isWide, "UP", NodeTable::uptime)
+                .addIf(isWide, "API", NodeView::apiAddress)
                 .add("PROBLEM", NodeTable::problem)
                 .of(snapshot.nodes());
     }

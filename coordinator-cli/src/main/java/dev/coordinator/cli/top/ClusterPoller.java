@@ -58,13 +58,13 @@ final class ClusterPoller {
      *
      * @param timeout timeout of each request
      * @param prefix prefix of the pools' names
-     * @param most maximum number of pools
+     * @param maxPools maximum number of pools
      */
-    ClusterPoller(ClusterClient cluster, Duration timeout, String prefix, int most, Supplier<TimePoint> clock) {
+    ClusterPoller(ClusterClient cluster, Duration timeout, String prefix, int maxPools, Supplier<TimePoint> clock) {
         this.cluster = cluster;
         this.timeout = timeout;
         this.prefix = prefix;
-        this.maxPools = most;
+        this.maxPools = maxPools;
         this.clock = clock;
         this.requestedAt = clock.get();
     }

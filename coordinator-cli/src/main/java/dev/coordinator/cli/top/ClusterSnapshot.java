@@ -47,12 +47,12 @@ record ClusterSnapshot(
             pools = List.copyOf(pools);
         }
 
-        static PoolListing unread(TimePoint now, String trouble) {
-            return new PoolListing(List.of(), false, new DataSource("", now, trouble, false));
+        static PoolListing unread(TimePoint now, String reason) {
+            return new PoolListing(List.of(), false, new DataSource("", now, reason, false));
         }
 
-        PoolListing markStale(String trouble) {
-            return new PoolListing(pools, truncated, dataSource.markStale(trouble));
+        PoolListing markStale(String reason) {
+            return new PoolListing(pools, truncated, dataSource.markStale(reason));
         }
 
         /** The pools that match the filter, in the selected order, extrapolated to the present. */
@@ -99,8 +99,8 @@ record ClusterSnapshot(
             return new PoolDetails(name, Optional.empty(), List.of(), false, List.of(), dataSource);
         }
 
-        PoolDetails markStale(String trouble) {
-            return new PoolDetails(name, pool, instances, truncated, changes, dataSource.markStale(trouble));
+        PoolDetails markStale(String reason) {
+            return new PoolDetails(name, pool, instances, truncated, changes, dataSource.markStale(reason));
         }
     }
 
@@ -164,13 +164,13 @@ record ClusterSnapshot(
         }
 
         /** Data of a node that could not reach a quorum. */
-        static DataSource stale(String node, TimePoint when, String trouble) {
-            return new DataSource(node, when, trouble, true);
+        static DataSource stale(String node, TimePoint when, String reason) {
+            return new DataSource(node, when, reason, true);
         }
 
         /** The same data, marked as stale because newer data could not be read. */
-        DataSource markStale(String newTrouble) {
-            return new DataSource(node, time, newTrouble, false);
+        DataSource markStale(String reason) {
+            return new DataSource(node, time, reason, false);
         }
 
         boolean isStale() {

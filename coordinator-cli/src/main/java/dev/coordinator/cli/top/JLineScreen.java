@@ -2,7 +2,7 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -50,17 +50,17 @@ final class JLineScreen implements TerminalScreen {
     private volatile boolean resized = true;
     private volatile boolean closed;
     private volatile boolean closedElsewhere;
-    private Canvas drawnOn = new Canvas(1, 1, false);
-    private Canvas canvas = new Canvas(UNKNOWN_COLUMNS, UNKNOWN_ROWS, false);
+    private ScreenSize drawnOn = new ScreenSize(1, 1, false);
+    private ScreenSize size = new ScreenSize(UNKNOWN_COLUMNS, UNKNOWN_ROWS, false);
 
     /**
      * Switches this terminal to full-screen mode.
      *
-     * @param way output that bypasses the library, which can't be used any more while the process ends
+     * @param output output that bypasses the library, which can't be used any more while the process ends
      */
-    JLineScreen(Terminal terminal, OutputStream way, boolean colours) {
+    JLineScreen(Terminal terminal, OutputStream output, boolean colours) {
         this.terminal = terminal;
-        this.output = way;
+        this.output = output;
         this.restoreSequence = Stream.of(Capability.cursor_normal, Capability.keypad_local, Capability.exit_ca_mode)
                 .flatMap(capability -> Optional.ofNullable(terminal.getStringCapability(capability)).stream())
                 .map(Curses::tputs)
@@ -105,22 +105,22 @@ final class JLineScreen implements TerminalScreen {
     }
 
     @Override
-    public Canvas canvas() {
+    public ScreenSize size() {
         if (resized && !closed) {
             resized = false;
-            canvas = measured();
+            size = measure();
         }
-        return canvas;
+        return size;
     }
 
-    private Canvas measured() {
+    private ScreenSize measure() {
         try {
-            Size size = terminal.getSize();
-            boolean known = size.getColumns() > 0 && size.getRows() > 0;
-            return new Canvas(
-                    known ? size.getColumns() : UNKNOWN_COLUMNS, known ? size.getRows() : UNKNOWN_ROWS, colours);
+            Size actual = terminal.getSize();
+            boolean known = actual.getColumns() > 0 && actual.getRows() > 0;
+            return new ScreenSize(
+                    known ? actual.getColumns() : UNKNOWN_COLUMNS, known ? actual.getRows() : UNKNOWN_ROWS, colours);
         } catch (IllegalStateException | IOError gone) {
-            return canvas; // The library also closes the terminal when the process ends.
+            return size; // The library also closes the terminal when the process ends.
         }
     }
 
@@ -139,15 +139,15 @@ final class JLineScreen implements TerminalScreen {
     }
 
     private void draw(List<String> lines) {
-        if (!canvas.equals(drawnOn)) {
-            display.resize(canvas.rows(), canvas.columns());
+        if (!size.equals(drawnOn)) {
+            display.resize(size.rows(), size.columns());
             display.clear(); // Terminals differ in what they keep after a resize.
-            drawnOn = canvas;
+            drawnOn = size;
         }
         display.update(
                 lines.stream()
                         .map(AttributedString::fromAnsi)
-                        .map(line -> line.columnSubSequence(0, canvas.columns()))
+                        .map(line -> line.columnSubSequence(0, size.columns()))
                         .collect(Collectors.toCollection(ArrayList::new)), // The display keeps and modifies this list.
                 0);
     }
@@ -156,10 +156,10 @@ final class JLineScreen implements TerminalScreen {
     public Optional<KeyPress> readKey(Duration timeout) {
         try {
             return closed || closedElsewhere
-                    ? Optional.of(KeyPress.of(KeyPress.Kind.TERMINAL_CLOSED))
+                    ? Optional.of(KeyPress.of(KeyPress.KeyType.TERMINAL_CLOSED))
                     : keys.next(timeout);
         } catch (IOException | IOError | IllegalStateException gone) {
-            return Optional.of(KeyPress.of(KeyPress.Kind.TERMINAL_CLOSED));
+            return Optional.of(KeyPress.of(KeyPress.KeyType.TERMINAL_CLOSED));
         }
     }
 

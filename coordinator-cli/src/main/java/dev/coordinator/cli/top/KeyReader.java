@@ -15,7 +15,7 @@ import java.util.Optional;
 final class KeyReader {
 
     /** Characters from a terminal. */
-    interface Characters {
+    interface CharacterSource {
 
         /** The terminal was closed. */
         int CLOSED = -1;
@@ -30,9 +30,9 @@ final class KeyReader {
     private static final long SEQUENCE_MILLIS = 100;
     private static final int MAX_SEQUENCE_LENGTH = 32;
 
-    private final Characters characters;
+    private final CharacterSource characters;
 
-    KeyReader(Characters characters) {
+    KeyReader(CharacterSource characters) {
         this.characters = characters;
     }
 
@@ -40,11 +40,11 @@ final class KeyReader {
     Optional<KeyPress> next(Duration timeout) throws IOException {
         int first = characters.next(timeout.toMillis());
         return switch (first) {
-            case Characters.TIMEOUT -> Optional.empty();
-            case Characters.CLOSED -> Optional.of(KeyPress.of(KeyPress.Kind.TERMINAL_CLOSED));
+            case CharacterSource.TIMEOUT -> Optional.empty();
+            case CharacterSource.CLOSED -> Optional.of(KeyPress.of(KeyPress.KeyType.TERMINAL_CLOSED));
             case ESC -> afterEscape();
-            case '\r', '\n' -> Optional.of(KeyPress.of(KeyPress.Kind.ENTER));
-            case '\u007f', '\b' -> Optional.of(KeyPress.of(KeyPress.Kind.BACKSPACE));
+            case '\r', '\n' -> Optional.of(KeyPress.of(KeyPress.KeyType.ENTER));
+            case '\u007f', '\b' -> Optional.of(KeyPress.of(KeyPress.KeyType.BACKSPACE));
             default -> text((char) first);
         };
     }
@@ -66,7 +66,9 @@ final class KeyReader {
     private Optional<KeyPress> afterEscape() throws IOException {
         int introducer = characters.next(SEQUENCE_MILLIS);
         if (introducer != '[' && introducer != 'O') {
-            return introducer == Characters.TIMEOUT ? Optional.of(KeyPress.of(KeyPress.Kind.ESCAPE)) : Optional.empty();
+            return introducer == CharacterSource.TIMEOUT
+                    ? Optional.of(KeyPress.of(KeyPress.KeyType.ESCAPE))
+                    : Optional.empty();
         }
         StringBuilder sequence = new StringBuilder();
         while (sequence.length() < MAX_SEQUENCE_LENGTH) {
@@ -82,15 +84,15 @@ final class KeyReader {
         return meaning(sequence.toString()).map(KeyPress::of);
     }
 
-    private static Optional<KeyPress.Kind> meaning(String sequence) {
+    private static Optional<KeyPress.KeyType> meaning(String sequence) {
         return switch (sequence) {
-            case "A" -> Optional.of(KeyPress.Kind.UP);
-            case "B" -> Optional.of(KeyPress.Kind.DOWN);
-            case "H", "1~", "7~" -> Optional.of(KeyPress.Kind.HOME);
-            case "F", "4~", "8~" -> Optional.of(KeyPress.Kind.END);
-            case "5~" -> Optional.of(KeyPress.Kind.PAGE_UP);
-            case "6~" -> Optional.of(KeyPress.Kind.PAGE_DOWN);
-            case "M" -> Optional.of(KeyPress.Kind.ENTER); // On the numeric keypad.
+            case "A" -> Optional.of(KeyPress.KeyType.UP);
+            case "B" -> Optional.of(KeyPress.KeyType.DOWN);
+            case "H", "1~", "7~" -> Optional.of(KeyPress.KeyType.HOME);
+            case "F", "4~", "8~" -> Optional.of(KeyPress.KeyType.END);
+            case "5~" -> Optional.of(KeyPress.KeyType.PAGE_UP);
+            case "6~" -> Optional.of(KeyPress.KeyType.PAGE_DOWN);
+            case "M" -> Optional.of(KeyPress.KeyType.ENTER); // On the numeric keypad.
             default -> Optional.empty();
         };
     }
@@ -98,11 +100,11 @@ final class KeyReader {
     /**
      * A key press.
      *
-     * @param text for {@link Kind#TEXT} one printable character; otherwise empty
+     * @param text for {@link KeyType#TEXT} one printable character; otherwise empty
      */
-    record KeyPress(Kind kind, String text) {
+    record KeyPress(KeyType kind, String text) {
 
-        enum Kind {
+        enum KeyType {
             UP,
             DOWN,
             PAGE_UP,
@@ -118,12 +120,12 @@ final class KeyReader {
             TERMINAL_CLOSED
         }
 
-        static KeyPress of(Kind kind) {
+        static KeyPress of(KeyType kind) {
             return new KeyPress(kind, "");
         }
 
         static KeyPress text(String character) {
-            return new KeyPress(Kind.TEXT, character);
+            return new KeyPress(KeyType.TEXT, character);
         }
     }
 }

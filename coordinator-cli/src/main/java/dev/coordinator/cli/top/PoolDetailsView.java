@@ -3,12 +3,12 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.instance.InstanceTable;
 import dev.coordinator.cli.pool.PoolCommand;
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** View of one pool: state, instances, latest changes and settings. */
-record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas canvas) {
+record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, ScreenSize size) {
 
     /** With fewer columns the table of instances is shorter. */
     private static final int COLUMNS_FOR_ALL = 100;
@@ -26,22 +26,22 @@ record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas c
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (details.pool().isEmpty()) {
-            lines.add(canvas.line(Style.BAD, details.name()));
-            lines.addAll(canvas.paragraph(
+            lines.add(size.line(Style.BAD, details.name()));
+            lines.addAll(size.paragraph(
                     Style.PLAIN,
                     details.dataSource().isStale() ? "Not loaded yet." : "This pool doesn't exist any more.",
                     2));
             return lines;
         }
         Pool pool = details.dataSource().extrapolate(details.pool().get(), now);
-        lines.add(canvas.line(PoolText.style(pool), pool.getName() + ": " + PoolText.summary(pool)));
-        lines.addAll(PoolCommand.currentState(new KeyValueList(), pool, zone).lines(canvas.screen()));
+        lines.add(size.line(PoolText.style(pool), pool.getName() + ": " + PoolText.summary(pool)));
+        lines.addAll(PoolCommand.currentState(new KeyValueList(), pool, zone).lines(size.layout()));
         addInstances(lines, pool);
         addChanges(lines);
         heading(lines, "Settings");
         KeyValueList settings = new KeyValueList();
         PoolText.addSettings(settings, pool.getSettings());
-        lines.addAll(settings.lines(canvas.screen()));
+        lines.addAll(settings.lines(size.layout()));
         return lines;
     }
 
@@ -54,12 +54,12 @@ record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas c
                 .toList();
         lines.add("");
         lines.addAll(InstanceTable.withTimeToLoss(
-                        instances, pool.getSettings().getLeaseTtlMs(), canvas.columns() >= COLUMNS_FOR_ALL)
-                .lines(canvas.screen()));
+                        instances, pool.getSettings().getLeaseTtlMs(), size.columns() >= COLUMNS_FOR_ALL)
+                .lines(size.layout()));
         if (details.truncated()) {
-            lines.add(canvas.line(
+            lines.add(size.line(
                     Style.PLAIN,
-                    "There are more than " + Words.count(instances.size(), "instance")
+                    "There are more than " + Formats.count(instances.size(), "instance")
                             + ". To see all: coordctl instances "
                             + pool.getName()));
         }
@@ -71,12 +71,12 @@ record PoolDetailsView(PoolDetails details, TimePoint now, ZoneId zone, Canvas c
         }
         heading(lines, "Latest changes, newest first");
         for (Change change : details.changes()) {
-            lines.addAll(PoolText.historyLines(change, canvas.screen(), zone, false));
+            lines.addAll(PoolText.historyLines(change, size.layout(), zone, false));
         }
     }
 
     private void heading(List<String> lines, String text) {
         lines.add("");
-        lines.add(canvas.line(Style.HEADING, text));
+        lines.add(size.line(Style.HEADING, text));
     }
 }

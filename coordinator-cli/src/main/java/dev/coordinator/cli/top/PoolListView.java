@@ -1,13 +1,13 @@
 package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.v1.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** View of the list of pools: a summary and one page. */
-record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Canvas canvas) {
+record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, ScreenSize size) {
 
     private static final String SELECTED = "> ";
     private static final String OTHER = "  ";
@@ -36,12 +36,12 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Canvas
         String kinds = counts.entrySet().stream()
                 .map(kind -> kind.getValue() + " " + kind.getKey())
                 .collect(Collectors.joining(", ", counts.isEmpty() ? "" : ": ", ""));
-        return canvas.paragraph(style, which() + " by " + order() + kinds + ".", 2);
+        return size.paragraph(style, which() + " by " + order() + kinds + ".", 2);
     }
 
     private String which() {
         String read = (listing.truncated() ? "the first " : "")
-                + Words.count(listing.pools().size(), "pool");
+                + Formats.count(listing.pools().size(), "pool");
         return view.filter().isEmpty() ? read : rows.size() + " of " + read + " with '" + view.filter() + "'";
     }
 
@@ -50,15 +50,15 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Canvas
     }
 
     /** The headings and the page that contains the selected pool. */
-    List<String> page(int most) {
-        if (rows.isEmpty() || most < 1) {
+    List<String> page(int max) {
+        if (rows.isEmpty() || max < 1) {
             return List.of();
         }
         int selected = selected();
-        int from = selected / most * most;
-        List<Pool> shown = rows.subList(from, Math.min(rows.size(), from + most));
+        int from = selected / max * max;
+        List<Pool> shown = rows.subList(from, Math.min(rows.size(), from + max));
         List<String> lines = new ArrayList<>();
-        List<String> plain = table(shown).lines(canvas.screen(SELECTED.length()));
+        List<String> plain = table(shown).lines(size.layout(SELECTED.length()));
         for (int line = 0; line < plain.size(); line++) {
             lines.add((line == selected - from + 1 ? SELECTED : OTHER) + plain.get(line));
         }
@@ -75,15 +75,15 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Canvas
     }
 
     private Table table(List<Pool> shown) {
-        boolean hasCounts = canvas.columns() >= COLUMNS_FOR_COUNTS;
+        boolean hasCounts = size.columns() >= COLUMNS_FOR_COUNTS;
         return new Columns<Pool>()
                 .add("POOL", Pool::getName)
                 .add("STATE", pool -> new Cell(PoolText.summary(pool), PoolText.style(pool)))
                 .addIf(
-                        canvas.columns() >= COLUMNS_FOR_PRIMARY,
+                        size.columns() >= COLUMNS_FOR_PRIMARY,
                         "PRIMARY",
                         pool -> pool.getPrimary().getInstanceId())
-                .addIf(canvas.columns() >= COLUMNS_FOR_EPOCH, "EPOCH", PoolText::epoch)
+                .addIf(size.columns() >= COLUMNS_FOR_EPOCH, "EPOCH", PoolText::epoch)
                 .add("LEASE", PoolText::leaseLeft)
                 .addIf(hasCounts, "LIVE", pool -> pool.getLive() + " of " + pool.getInstances())
                 .addIf(hasCounts, "SUCCESSORS", PoolText::successors)

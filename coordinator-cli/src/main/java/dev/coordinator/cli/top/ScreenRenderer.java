@@ -1,8 +1,8 @@
 package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
@@ -41,73 +41,72 @@ final class ScreenRenderer {
     }
 
     /** Renders lines that fit on the screen. */
-    Frame render(ClusterSnapshot snapshot, ViewState view, TimePoint now, Canvas canvas) {
+    Frame render(ClusterSnapshot snapshot, ViewState view, TimePoint now, ScreenSize size) {
         if (view.help()) {
-            return help(canvas);
+            return help(size);
         }
-        return view.opened().isEmpty() ? list(snapshot, view, now, canvas) : pool(snapshot, view, now, canvas);
+        return view.opened().isEmpty() ? list(snapshot, view, now, size) : pool(snapshot, view, now, size);
     }
 
-    private Frame list(ClusterSnapshot snapshot, ViewState view, TimePoint now, Canvas canvas) {
+    private Frame list(ClusterSnapshot snapshot, ViewState view, TimePoint now, ScreenSize size) {
         List<Pool> rows = snapshot.poolListing().visible(view, now);
-        PoolListView list = new PoolListView(snapshot.poolListing(), rows, view, canvas);
-        List<String> lines = new ArrayList<>(new ClusterHeader(snapshot, now, zone, canvas)
+        PoolListView list = new PoolListView(snapshot.poolListing(), rows, view, size);
+        List<String> lines = new ArrayList<>(new ClusterHeader(snapshot, now, zone, size)
                 .lines(snapshot.poolListing().dataSource()));
         if (!snapshot.poolListing().dataSource().node().isEmpty()) {
-            separate(lines, canvas);
+            separate(lines, size);
             lines.addAll(list.summary());
         }
-        int room = Math.max(1, canvas.rows() - lines.size() - 2);
+        int room = Math.max(1, size.rows() - lines.size() - 2);
         lines.addAll(list.page(room));
         return new Frame(
-                bounded(lines, footer(view, canvas), canvas),
+                bounded(lines, footer(view, size), size),
                 rows.stream().map(Pool::getName).toList(),
                 room,
                 0);
     }
 
-    private Frame pool(ClusterSnapshot snapshot, ViewState view, TimePoint now, Canvas canvas) {
+    private Frame pool(ClusterSnapshot snapshot, ViewState view, TimePoint now, ScreenSize size) {
         PoolDetails details = snapshot.poolDetails()
                 .filter(read -> read.name().equals(view.opened()))
                 .orElseGet(() -> PoolDetails.missing(view.opened(), new DataSource("", now, "loading", false)));
-        List<String> lines =
-                new ArrayList<>(new ClusterHeader(snapshot, now, zone, canvas).lines(details.dataSource()));
-        separate(lines, canvas);
-        List<String> body = new PoolDetailsView(details, now, zone, canvas).lines();
-        int room = Math.max(1, canvas.rows() - lines.size() - 1);
+        List<String> lines = new ArrayList<>(new ClusterHeader(snapshot, now, zone, size).lines(details.dataSource()));
+        separate(lines, size);
+        List<String> body = new PoolDetailsView(details, now, zone, size).lines();
+        int room = Math.max(1, size.rows() - lines.size() - 1);
         int from = Math.min(view.scroll(), Math.max(0, body.size() - room));
         lines.addAll(body.subList(from, Math.min(body.size(), from + room)));
         String keys = body.size() > room
                 ? "Lines " + (from + 1) + " to " + Math.min(body.size(), from + room) + " of " + body.size()
                         + "  Down more  Esc back  ? help"
                 : "Esc back  ? help";
-        return new Frame(bounded(lines, canvas.line(Style.HEADING, keys), canvas), List.of(), room, body.size());
+        return new Frame(bounded(lines, size.line(Style.HEADING, keys), size), List.of(), room, body.size());
     }
 
-    private static Frame help(Canvas canvas) {
-        List<String> lines = new ArrayList<>(canvas.screen().lines(ORDER));
+    private static Frame help(ScreenSize size) {
+        List<String> lines = new ArrayList<>(size.layout().lines(ORDER));
         lines.add("");
         KEYS.forEach(key -> lines.addAll(
-                canvas.screen().hanging(key.substring(0, KEY_WIDTH), key.substring(KEY_WIDTH), Style.PLAIN)));
-        return new Frame(bounded(lines, canvas.line(Style.HEADING, "Any key: back  q quit"), canvas), List.of(), 1, 0);
+                size.layout().hanging(key.substring(0, KEY_WIDTH), key.substring(KEY_WIDTH), Style.PLAIN)));
+        return new Frame(bounded(lines, size.line(Style.HEADING, "Any key: back  q quit"), size), List.of(), 1, 0);
     }
 
-    private static String footer(ViewState view, Canvas canvas) {
+    private static String footer(ViewState view, ScreenSize size) {
         return view.typing()
-                ? canvas.line(Style.HEADING, "Filter: " + view.filter() + "_  Enter apply  Esc clear")
-                : canvas.line(Style.HEADING, "? help  q quit  Enter open  / filter  s sort  r reverse");
+                ? size.line(Style.HEADING, "Filter: " + view.filter() + "_  Enter apply  Esc clear")
+                : size.line(Style.HEADING, "? help  q quit  Enter open  / filter  s sort  r reverse");
     }
 
-    private static void separate(List<String> lines, Canvas canvas) {
-        if (canvas.rows() >= 16) {
+    private static void separate(List<String> lines, ScreenSize size) {
+        if (size.rows() >= 16) {
             lines.add("");
         }
     }
 
     /** Fills or cuts the lines so that the footer is always at the bottom. */
-    private static List<String> bounded(List<String> lines, String footer, Canvas canvas) {
-        List<String> all = new ArrayList<>(lines.subList(0, Math.min(lines.size(), canvas.rows() - 1)));
-        while (all.size() < canvas.rows() - 1) {
+    private static List<String> bounded(List<String> lines, String footer, ScreenSize size) {
+        List<String> all = new ArrayList<>(lines.subList(0, Math.min(lines.size(), size.rows() - 1)));
+        while (all.size() < size.rows() - 1) {
             all.add("");
         }
         all.add(footer);
@@ -131,34 +130,34 @@ final class ScreenRenderer {
     }
 
     /** Size and colours of the screen; at least one column and one row. */
-    record Canvas(int columns, int rows, boolean colours) {
+    record ScreenSize(int columns, int rows, boolean colours) {
 
-        Canvas {
+        ScreenSize {
             columns = Math.max(1, columns);
             rows = Math.max(1, rows);
         }
 
         /** Output format for text that is this many columns narrower than the screen. */
-        Screen screen(int less) {
-            return new Screen(OptionalInt.of(Math.max(1, columns - less)), colours);
+        TextLayout layout(int less) {
+            return new TextLayout(OptionalInt.of(Math.max(1, columns - less)), colours);
         }
 
-        Screen screen() {
-            return screen(0);
+        TextLayout layout() {
+            return layout(0);
         }
 
         String line(Style style, String text) {
-            return screen().style(style, screen().cut(SanitizedText.of(text)));
+            return layout().style(style, layout().cut(SanitizedText.of(text)));
         }
 
         /** Wrapped text of at most this many lines; an ellipsis shows that text was cut. */
-        List<String> paragraph(Style style, String text, int most) {
+        List<String> paragraph(Style style, String text, int max) {
             List<String> lines = new ArrayList<>(TextWidth.wrap(SanitizedText.of(text), columns));
-            if (lines.size() > most) {
-                lines.subList(most, lines.size()).clear();
-                lines.set(most - 1, TextWidth.fit(lines.get(most - 1), columns - 1) + "…");
+            if (lines.size() > max) {
+                lines.subList(max, lines.size()).clear();
+                lines.set(max - 1, TextWidth.fit(lines.get(max - 1), columns - 1) + "…");
             }
-            return lines.stream().map(line -> screen().style(style, line)).toList();
+            return lines.stream().map(line -> layout().style(style, line)).toList();
         }
     }
 }

@@ -65,7 +65,7 @@ public final class TopCommand extends CliCommand {
         ViewState view = ViewState.first(order());
         check();
         try (ClusterClient cluster = context.clusterClient();
-                PollingThread polling = new PollingThread(survey(cluster), interval);
+                PollingThread polling = new PollingThread(newPoller(cluster), interval);
                 TerminalScreen screen = JLineScreen.open(context.coloursWanted())) {
             context.interrupts().onInterrupt(screen::close);
             polling.start();
@@ -82,7 +82,7 @@ public final class TopCommand extends CliCommand {
         return 0;
     }
 
-    private ClusterPoller survey(ClusterClient cluster) {
+    private ClusterPoller newPoller(ClusterClient cluster) {
         Duration timeout = cluster.timeout().compareTo(TIMEOUT) < 0 ? cluster.timeout() : TIMEOUT;
         return new ClusterPoller(cluster, timeout, prefix, limit, TimePoint::now);
     }

@@ -2,8 +2,8 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
 import dev.coordinator.cli.top.ScreenRenderer.Frame;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.ViewState.KeyBindings;
 import java.time.Duration;
 import java.util.List;
@@ -41,23 +41,23 @@ final class TopLoop {
         ViewState view = first;
         while (!view.isDone()) {
             ClusterSnapshot snapshot = clusterSnapshots.apply(view.opened());
-            Canvas canvas = screen.canvas();
+            ScreenSize size = screen.size();
             TimePoint now = clock.get();
-            Frame frame = renderer.render(snapshot, view, now, canvas);
+            Frame frame = renderer.render(snapshot, view, now, size);
             screen.show(frame.lines());
-            view = afterKey(view, snapshot, canvas, now, frame);
+            view = afterKey(view, snapshot, size, now, frame);
         }
     }
 
     /** Waits until a key is pressed or the screen must be drawn again. */
-    private ViewState afterKey(ViewState view, ClusterSnapshot drawn, Canvas canvas, TimePoint now, Frame frame) {
+    private ViewState afterKey(ViewState view, ClusterSnapshot drawn, ScreenSize size, TimePoint now, Frame frame) {
         while (true) {
             Optional<KeyPress> key = screen.readKey(KEY_TIMEOUT);
             if (key.isPresent()) {
                 return KeyBindings.handle(view, key.get(), frame.poolNames(), frame.pageSize(), frame.totalLines());
             }
             boolean isOld = clock.get().millisSince(now) >= REDRAW_MILLIS;
-            if (isOld || !drawn.equals(clusterSnapshots.apply(view.opened())) || !canvas.equals(screen.canvas())) {
+            if (isOld || !drawn.equals(clusterSnapshots.apply(view.opened())) || !size.equals(screen.size())) {
                 return view;
             }
         }
@@ -67,7 +67,7 @@ final class TopLoop {
     interface TerminalScreen extends AutoCloseable {
 
         /** The current size. */
-        Canvas canvas();
+        ScreenSize size();
 
         /** Replaces the content of the screen. Does nothing after {@link #close}. */
         void show(List<String> lines);

@@ -119,7 +119,7 @@ record ViewState(
          * @param lines total number of lines of the open pool
          */
         static ViewState handle(ViewState view, KeyPress key, List<String> names, int page, int lines) {
-            if (key.kind() == KeyPress.Kind.TERMINAL_CLOSED) {
+            if (key.kind() == KeyPress.KeyType.TERMINAL_CLOSED) {
                 return view.quit();
             }
             if (view.help()) {
@@ -203,7 +203,7 @@ record ViewState(
         }
 
         private static boolean isText(KeyPress key, String text) {
-            return key.kind() == KeyPress.Kind.TEXT && key.text().equals(text);
+            return key.kind() == KeyPress.KeyType.TEXT && key.text().equals(text);
         }
     }
 }

@@ -5,11 +5,11 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
@@ -57,7 +57,7 @@ public final class WatchCommand extends CliCommand {
         if (!pool.isEmpty() && !prefix.isEmpty()) {
             throw new UsageException("Give either a pool or --prefix, not both.");
         }
-        WatchLine line = new WatchLine(context.screen(), context.zone());
+        WatchLine line = new WatchLine(context.layout(), context.zone());
         CancellationSignal cancellation = new CancellationSignal();
         try (ClusterClient cluster = context.clusterClient()) {
             ResumableWatch watch = new ResumableWatch(cluster, request(), retryFor, cancellation, this::note);
@@ -98,7 +98,7 @@ public final class WatchCommand extends CliCommand {
      * <p>Lines are printed as they arrive, so the column widths are fixed and suit most names. On a terminal the date is
      * omitted to leave more space for the description.
      */
-    record WatchLine(Screen screen, ZoneId zone) {
+    record WatchLine(TextLayout layout, ZoneId zone) {
 
         private static final int DATE_WIDTH = "2026-03-01T".length();
         private static final int TIME_WIDTH = "2026-03-01T12:00:00".length();
@@ -111,7 +111,7 @@ public final class WatchCommand extends CliCommand {
                     lines(
                             "now",
                             message.getPool().getName(),
-                            Words.fromEnum(message.getPool().getState()),
+                            Formats.fromEnum(message.getPool().getState()),
                             PoolText.style(message.getPool()),
                             PoolText.sentence(message.getPool()));
                 case SYNCED -> lines("now", "*", "synced", Style.PLAIN, "end of the current state; changes follow");
@@ -125,9 +125,9 @@ public final class WatchCommand extends CliCommand {
 
         private List<String> of(Change change) {
             return lines(
-                    Words.timestamp(change.getTime(), zone),
+                    Formats.timestamp(change.getTime(), zone),
                     change.getPool(),
-                    Words.fromEnum(change.getKind()),
+                    Formats.fromEnum(change.getKind()),
                     Style.of(change.getSeverity()),
                     PoolText.describe(change));
         }
@@ -135,16 +135,16 @@ public final class WatchCommand extends CliCommand {
         private List<String> lines(String time, String pool, String kind, Style style, String sentence) {
             String when = padded(shortened(time), terminal() ? TIME_WIDTH - DATE_WIDTH : TIME_WIDTH);
             String before = when + padded(SanitizedText.of(pool), POOL_WIDTH);
-            List<String> lines = screen.hanging(
+            List<String> lines = layout.hanging(
                     before + padded(kind, KIND_WIDTH), when.length(), SanitizedText.of(sentence), Style.PLAIN);
             String first = lines.get(0);
             int kindEnd = before.length() + kind.length();
-            lines.set(0, before + screen.style(style, kind) + first.substring(kindEnd));
+            lines.set(0, before + layout.style(style, kind) + first.substring(kindEnd));
             return lines;
         }
 
         private boolean terminal() {
-            return screen.columns().isPresent();
+            return layout.columns().isPresent();
         }
 
         private String shortened(String time) {

@@ -1,4 +1,4 @@
-# Waits until the guard watches this process, and then becomes the program of `coordctl run`. Run by `bash -p -c` with these arguments:
+# Waits until the watchdog watches this process, and then becomes the program of `coordctl run`. Run by `bash -p -c` with these arguments:
 #   LOCK     the file that the program keeps locked; its line ends with WORD once the program may start
 #   WORD     the start token
 #   PARENT   process id of coordctl; this script exits if coordctl has died

@@ -351,7 +351,7 @@ final class AgentTest {
                 Optional.empty(),
                 Optional.of(new TcpListenAddress("127.0.0.1", 0)));
         return opened(Agent.start(
-                new Agent.Upstream(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
+                new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
                 listenAddresses,
                 told::add));
     }

@@ -6,7 +6,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -32,12 +32,12 @@ class BenchReportTest {
 
     @Test
     void theReportHasRatesLatenciesAndTheUseOfEveryNode() {
-        golden.check("bench-check-ins", report().lines(Screen.NONE));
+        golden.check("bench-check-ins", report().lines(TextLayout.NONE));
     }
 
     @Test
     void linesFitTheTerminal() {
-        assertThat(report().lines(new Screen(OptionalInt.of(40), false)))
+        assertThat(report().lines(new TextLayout(OptionalInt.of(40), false)))
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(40));
     }
 

@@ -12,7 +12,7 @@ import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
@@ -43,7 +43,7 @@ class DoctorChecksTest {
 
         assertFindings();
         assertThat(report().hasProblem()).isFalse();
-        golden.check("doctor", report().lines(Screen.NONE));
+        golden.check("doctor", report().lines(TextLayout.NONE));
     }
 
     @Test
@@ -249,7 +249,7 @@ class DoctorChecksTest {
                 .extracting(entry -> entry.finding().severity().label() + " " + entry.check() + " "
                         + entry.finding().subject())
                 .containsExactly(findings);
-        golden.check("doctor", attention.lines(Screen.NONE));
+        golden.check("doctor", attention.lines(TextLayout.NONE));
     }
 
     private DoctorReport report() {

@@ -3,7 +3,7 @@ package dev.coordinator.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.GoldenFiles;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,14 +15,14 @@ class DoctorReportTest {
     final GoldenFiles golden = new GoldenFiles();
 
     private final DoctorReport doctorReport = new DoctorReport(IntStream.range(0, 30)
-            .mapToObj(number -> new DoctorReport.Entry(
+            .mapToObj(number -> new DoctorReport.CheckFinding(
                     "primary",
                     Finding.problem("pool pool-" + number, "has no primary", "coordctl explain pool-" + number)))
             .toList());
 
     @Test
     void similarFindingsAreCountedAndJsonHasAll() {
-        golden.check("doctor", doctorReport.lines(Screen.NONE));
+        golden.check("doctor", doctorReport.lines(TextLayout.NONE));
         assertThat(doctorReport
                         .json()
                         .getFieldsOrThrow("findings")
@@ -34,6 +34,7 @@ class DoctorReportTest {
 
     @Test
     void noLineIsWiderThanTheTerminal() {
-        assertThat(doctorReport.lines(new Screen(OptionalInt.of(30), false))).allMatch(line -> line.length() <= 30);
+        assertThat(doctorReport.lines(new TextLayout(OptionalInt.of(30), false)))
+                .allMatch(line -> line.length() <= 30);
     }
 }

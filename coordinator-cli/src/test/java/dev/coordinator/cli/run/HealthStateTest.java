@@ -7,29 +7,29 @@ import org.junit.jupiter.api.Test;
 
 class HealthStateTest {
 
-    private final HealthState verdict = new HealthState(3);
+    private final HealthState health = new HealthState(3);
 
     @Test
     void itIsUnhealthyUntilTheFirstSuccess() {
-        assertThat(verdict.isHealthy()).isFalse();
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.update(true)).isTrue();
-        assertThat(verdict.isHealthy()).isTrue();
+        assertThat(health.isHealthy()).isFalse();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.update(true)).isTrue();
+        assertThat(health.isHealthy()).isTrue();
     }
 
     @Test
     void consecutiveFailuresMakeItUnhealthyAndOneSuccessHealthy() {
-        verdict.update(true);
+        health.update(true);
 
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.update(true)).isFalse();
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.isHealthy()).isTrue();
-        assertThat(verdict.update(false)).isTrue();
-        assertThat(verdict.isHealthy()).isFalse();
-        assertThat(verdict.update(false)).isFalse();
-        assertThat(verdict.update(true)).isTrue();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.update(true)).isFalse();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.isHealthy()).isTrue();
+        assertThat(health.update(false)).isTrue();
+        assertThat(health.isHealthy()).isFalse();
+        assertThat(health.update(false)).isFalse();
+        assertThat(health.update(true)).isTrue();
     }
 }

@@ -21,7 +21,7 @@ final class TableTest {
 
     @Test
     void inAPipeTablesAreNotShortened() {
-        assertThat(String.join("\n", table.lines(Screen.NONE))).isEqualTo("""
+        assertThat(String.join("\n", table.lines(TextLayout.NONE))).isEqualTo("""
             NODE  STATE  ADDRESS        REASON
             n1    live   10.0.0.1:7400  -
             n2    lost   10.0.0.2:7400  it said that its disk was full and that somebody had better look\
@@ -54,13 +54,13 @@ final class TableTest {
     void noLineIsWiderThanTheTerminal() {
         for (int columns = 20; columns < 120; columns++) {
             int room = columns;
-            assertThat(table.lines(Screen.terminal(columns, PLAIN)))
+            assertThat(table.lines(TextLayout.terminal(columns, PLAIN)))
                     .allSatisfy(line -> assertThat(TextWidth.of(line)).isLessThanOrEqualTo(room));
         }
     }
 
     private String on(int columns) {
-        return String.join("\n", table.lines(Screen.terminal(columns, PLAIN)));
+        return String.join("\n", table.lines(TextLayout.terminal(columns, PLAIN)));
     }
 
     private void row(String... texts) {

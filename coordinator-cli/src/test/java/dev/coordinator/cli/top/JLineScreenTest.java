@@ -3,7 +3,7 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,12 +73,12 @@ class JLineScreenTest {
 
     @Test
     void theTerminalIsRestoredWhenTheLibraryClosesItFirst() throws IOException {
-        stage.canvas();
+        stage.size();
         terminal.close();
         written.reset();
 
         stage.show(List.of("late"));
-        assertThat(stage.readKey(TIMEOUT)).contains(KeyPress.of(KeyPress.Kind.TERMINAL_CLOSED));
+        assertThat(stage.readKey(TIMEOUT)).contains(KeyPress.of(KeyPress.KeyType.TERMINAL_CLOSED));
         stage.close();
 
         assertThat(written.toString(StandardCharsets.UTF_8)).containsOnlyOnce("\u001b[?1049l");
@@ -96,7 +96,7 @@ class JLineScreenTest {
 
     @Test
     void onlyChangedLinesAreDrawnAgain() {
-        stage.canvas();
+        stage.size();
         stage.show(List.of("one", "two"));
         int length = written.size();
         stage.show(List.of("one", "two"));
@@ -111,7 +111,7 @@ class JLineScreenTest {
 
     @Test
     void wideCharactersAreNotDrawnBeyondTheEdge() {
-        stage.canvas();
+        stage.size();
         stage.show(List.of("\u6f22".repeat(60)));
 
         assertThat(written.toString(StandardCharsets.UTF_8).chars().filter(point -> point == '\u6f22'))
@@ -120,12 +120,12 @@ class JLineScreenTest {
 
     @Test
     void aNewSizeOfTheTerminalIsNoticed() {
-        assertThat(stage.canvas()).isEqualTo(new Canvas(60, 10, false));
+        assertThat(stage.size()).isEqualTo(new ScreenSize(60, 10, false));
         terminal.setSize(new Size(40, 20));
 
         terminal.raise(Terminal.Signal.WINCH);
 
-        assertThat(stage.canvas()).isEqualTo(new Canvas(40, 20, false));
+        assertThat(stage.size()).isEqualTo(new ScreenSize(40, 20, false));
     }
 
     @Test
@@ -133,7 +133,7 @@ class JLineScreenTest {
         terminal.processInputBytes("s\u001b[B".getBytes(StandardCharsets.UTF_8));
 
         assertThat(stage.readKey(TIMEOUT)).contains(KeyPress.text("s"));
-        assertThat(stage.readKey(TIMEOUT)).contains(KeyPress.of(KeyPress.Kind.DOWN));
+        assertThat(stage.readKey(TIMEOUT)).contains(KeyPress.of(KeyPress.KeyType.DOWN));
         assertThat(stage.readKey(Duration.ofMillis(1))).isEqualTo(Optional.empty());
     }
 }

@@ -16,30 +16,30 @@ class KeyBindingsTest {
 
     @Test
     void theSelectionStaysInTheList() {
-        press(KeyPress.Kind.DOWN);
+        press(KeyPress.KeyType.DOWN);
         assertThat(viewState.selected()).isEqualTo("b");
-        press(KeyPress.Kind.PAGE_DOWN);
+        press(KeyPress.KeyType.PAGE_DOWN);
         assertThat(viewState.selected()).isEqualTo("e");
-        press(KeyPress.Kind.DOWN);
+        press(KeyPress.KeyType.DOWN);
         assertThat(viewState.selected()).isEqualTo("e");
-        press(KeyPress.Kind.PAGE_UP);
+        press(KeyPress.KeyType.PAGE_UP);
         assertThat(viewState.selected()).isEqualTo("b");
-        press(KeyPress.Kind.UP);
+        press(KeyPress.KeyType.UP);
         assertThat(viewState.selected()).isEmpty();
-        press(KeyPress.Kind.END);
+        press(KeyPress.KeyType.END);
         assertThat(viewState.selected()).isEqualTo("e");
-        press(KeyPress.Kind.HOME);
+        press(KeyPress.KeyType.HOME);
         assertThat(viewState.selected()).isEmpty();
     }
 
     @Test
     void enterOpensTheSelectedPoolAndEscapeReturnsToIt() {
-        press(KeyPress.Kind.ENTER);
+        press(KeyPress.KeyType.ENTER);
         assertThat(viewState.opened()).isEqualTo("a");
-        press(KeyPress.Kind.ESCAPE);
-        press(KeyPress.Kind.DOWN);
-        press(KeyPress.Kind.DOWN);
-        press(KeyPress.Kind.ENTER);
+        press(KeyPress.KeyType.ESCAPE);
+        press(KeyPress.KeyType.DOWN);
+        press(KeyPress.KeyType.DOWN);
+        press(KeyPress.KeyType.ENTER);
         assertThat(viewState.opened()).isEqualTo("c");
         type("q");
         assertThat(viewState.opened()).isEmpty();
@@ -49,15 +49,15 @@ class KeyBindingsTest {
 
     @Test
     void anOpenPoolIsScrolledWithinItsLines() {
-        press(KeyPress.Kind.ENTER);
-        press(KeyPress.Kind.END);
+        press(KeyPress.KeyType.ENTER);
+        press(KeyPress.KeyType.END);
         assertThat(viewState.scroll()).isEqualTo(7);
-        press(KeyPress.Kind.DOWN);
+        press(KeyPress.KeyType.DOWN);
         assertThat(viewState.scroll()).isEqualTo(7);
-        press(KeyPress.Kind.PAGE_UP);
+        press(KeyPress.KeyType.PAGE_UP);
         assertThat(viewState.scroll()).isEqualTo(4);
-        press(KeyPress.Kind.HOME);
-        press(KeyPress.Kind.UP);
+        press(KeyPress.KeyType.HOME);
+        press(KeyPress.KeyType.UP);
         assertThat(viewState.scroll()).isZero();
     }
 
@@ -66,17 +66,17 @@ class KeyBindingsTest {
         type("/");
         type("q");
         type("x");
-        press(KeyPress.Kind.BACKSPACE);
+        press(KeyPress.KeyType.BACKSPACE);
         assertThat(viewState.filter()).isEqualTo("q");
         assertThat(viewState.typing()).isTrue();
-        press(KeyPress.Kind.ENTER);
+        press(KeyPress.KeyType.ENTER);
         assertThat(viewState.typing()).isFalse();
         assertThat(viewState.filter()).isEqualTo("q");
-        press(KeyPress.Kind.ESCAPE);
+        press(KeyPress.KeyType.ESCAPE);
         assertThat(viewState.filter()).isEmpty();
         type("/");
         type("z");
-        press(KeyPress.Kind.ESCAPE);
+        press(KeyPress.KeyType.ESCAPE);
         assertThat(viewState.filter()).isEmpty();
         assertThat(viewState.typing()).isFalse();
     }
@@ -95,17 +95,17 @@ class KeyBindingsTest {
 
     @Test
     void helpIsShownOverEveryView() {
-        press(KeyPress.Kind.ENTER);
+        press(KeyPress.KeyType.ENTER);
         type("?");
         assertThat(viewState.help()).isTrue();
-        press(KeyPress.Kind.DOWN);
+        press(KeyPress.KeyType.DOWN);
         assertThat(viewState.help()).isFalse();
         assertThat(viewState.opened()).isEqualTo("a");
     }
 
     @Test
     void quitAndAClosedTerminalEndTop() {
-        press(KeyPress.Kind.TERMINAL_CLOSED);
+        press(KeyPress.KeyType.TERMINAL_CLOSED);
         assertThat(viewState.isDone()).isTrue();
         viewState = ViewState.first(SortOrder.NAME);
         type("q");
@@ -114,12 +114,12 @@ class KeyBindingsTest {
 
     @Test
     void anEmptyListHasNothingToOpen() {
-        viewState = KeyBindings.handle(viewState, KeyPress.of(KeyPress.Kind.ENTER), List.of(), 3, 0);
-        viewState = KeyBindings.handle(viewState, KeyPress.of(KeyPress.Kind.END), List.of(), 3, 0);
+        viewState = KeyBindings.handle(viewState, KeyPress.of(KeyPress.KeyType.ENTER), List.of(), 3, 0);
+        viewState = KeyBindings.handle(viewState, KeyPress.of(KeyPress.KeyType.END), List.of(), 3, 0);
         assertThat(viewState).isEqualTo(ViewState.first(SortOrder.TROUBLE));
     }
 
-    private void press(KeyPress.Kind kind) {
+    private void press(KeyPress.KeyType kind) {
         viewState = KeyBindings.handle(viewState, KeyPress.of(kind), NAMES, 3, 10);
     }
 

@@ -14,25 +14,25 @@ class KeyReaderTest {
 
     private final Deque<Integer> sent = new ArrayDeque<>();
     private final KeyReader keys =
-            new KeyReader(millis -> Optional.ofNullable(sent.poll()).orElse(KeyReader.Characters.TIMEOUT));
+            new KeyReader(millis -> Optional.ofNullable(sent.poll()).orElse(KeyReader.CharacterSource.TIMEOUT));
 
     @Test
     void escapeSequencesAreKeys() throws IOException {
-        assertKey("\u001b[A", KeyPress.of(KeyPress.Kind.UP));
-        assertKey("\u001bOB", KeyPress.of(KeyPress.Kind.DOWN));
-        assertKey("\u001b[5~", KeyPress.of(KeyPress.Kind.PAGE_UP));
-        assertKey("\u001b[6~", KeyPress.of(KeyPress.Kind.PAGE_DOWN));
-        assertKey("\u001b[1~", KeyPress.of(KeyPress.Kind.HOME));
-        assertKey("\u001bOF", KeyPress.of(KeyPress.Kind.END));
-        assertKey("\r", KeyPress.of(KeyPress.Kind.ENTER));
-        assertKey("\u007f", KeyPress.of(KeyPress.Kind.BACKSPACE));
+        assertKey("\u001b[A", KeyPress.of(KeyPress.KeyType.UP));
+        assertKey("\u001bOB", KeyPress.of(KeyPress.KeyType.DOWN));
+        assertKey("\u001b[5~", KeyPress.of(KeyPress.KeyType.PAGE_UP));
+        assertKey("\u001b[6~", KeyPress.of(KeyPress.KeyType.PAGE_DOWN));
+        assertKey("\u001b[1~", KeyPress.of(KeyPress.KeyType.HOME));
+        assertKey("\u001bOF", KeyPress.of(KeyPress.KeyType.END));
+        assertKey("\r", KeyPress.of(KeyPress.KeyType.ENTER));
+        assertKey("\u007f", KeyPress.of(KeyPress.KeyType.BACKSPACE));
         assertKey("s", KeyPress.text("s"));
         assertKey("\ud83d\ude00", KeyPress.text("\ud83d\ude00"));
     }
 
     @Test
     void escapeAloneIsAKey() throws IOException {
-        assertKey("\u001b", KeyPress.of(KeyPress.Kind.ESCAPE));
+        assertKey("\u001b", KeyPress.of(KeyPress.KeyType.ESCAPE));
     }
 
     @Test
@@ -49,8 +49,8 @@ class KeyReaderTest {
     @Test
     void aClosedTerminalDiffersFromASilentOne() throws IOException {
         assertThat(keys.next(Duration.ZERO)).isEmpty();
-        sent.add(KeyReader.Characters.CLOSED);
-        assertThat(keys.next(Duration.ZERO)).contains(KeyPress.of(KeyPress.Kind.TERMINAL_CLOSED));
+        sent.add(KeyReader.CharacterSource.CLOSED);
+        assertThat(keys.next(Duration.ZERO)).contains(KeyPress.of(KeyPress.KeyType.TERMINAL_CLOSED));
     }
 
     private void assertKey(String text, KeyPress keyPress) throws IOException {

@@ -9,7 +9,7 @@ import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
@@ -160,7 +160,7 @@ class ScreenRendererTest {
 
     @Test
     void coloursAreUsedOnlyWhenTheTerminalHasThem() {
-        Canvas coloured = new Canvas(80, 24, true);
+        ScreenSize coloured = new ScreenSize(80, 24, true);
 
         assertThat(screenRenderer
                         .render(Scene.reading(), LIST, Scene.after(0), coloured)
@@ -215,14 +215,14 @@ class ScreenRendererTest {
 
     private List<String> names(ViewState viewState) {
         return screenRenderer
-                .render(Scene.reading(), viewState, Scene.after(0), new Canvas(80, 24, false))
+                .render(Scene.reading(), viewState, Scene.after(0), new ScreenSize(80, 24, false))
                 .poolNames();
     }
 
     private List<String> style(
             ClusterSnapshot clusterSnapshot, ViewState viewState, long later, int columns, int rows) {
         return screenRenderer
-                .render(clusterSnapshot, viewState, Scene.after(later), new Canvas(columns, rows, false))
+                .render(clusterSnapshot, viewState, Scene.after(later), new ScreenSize(columns, rows, false))
                 .lines();
     }
 }

@@ -3,7 +3,7 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
-import dev.coordinator.cli.top.ScreenRenderer.Canvas;
+import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import java.time.Duration;
@@ -22,7 +22,7 @@ class TopLoopTest {
     private final Deque<Runnable> meanwhile = new ArrayDeque<>();
     private final Deque<Optional<KeyPress>> keyPresses = new ArrayDeque<>();
     private ClusterSnapshot clusterSnapshot = Scene.reading();
-    private Canvas canvas = new Canvas(80, 24, false);
+    private ScreenSize screenSize = new ScreenSize(80, 24, false);
     private long passed;
 
     @Test
@@ -50,7 +50,7 @@ class TopLoopTest {
     @Test
     void aNewReadingAndANewSizeAreDrawn() {
         idle(() -> clusterSnapshot = Scene.reading(List.of(), clusterSnapshot.poolListing(), Optional.empty()));
-        idle(() -> canvas = new Canvas(40, 10, false));
+        idle(() -> screenSize = new ScreenSize(40, 10, false));
         press("q");
 
         run();
@@ -61,7 +61,7 @@ class TopLoopTest {
 
     @Test
     void onlyTheOpenPoolIsRead() {
-        keyPresses.add(Optional.of(KeyPress.of(KeyPress.Kind.ENTER)));
+        keyPresses.add(Optional.of(KeyPress.of(KeyPress.KeyType.ENTER)));
         press("q");
         press("q");
 
@@ -82,8 +82,8 @@ class TopLoopTest {
     private void run() {
         TerminalScreen terminalScreen = new TerminalScreen() {
             @Override
-            public Canvas canvas() {
-                return canvas;
+            public ScreenSize size() {
+                return screenSize;
             }
 
             @Override

@@ -3,7 +3,7 @@ package dev.coordinator.cli.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.watch.WatchCommand.WatchLine;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -36,7 +36,7 @@ final class WatchLineTest {
 
     @Test
     void aPipeGetsOneLineWithTheDate() {
-        assertThat(new WatchLine(Screen.NONE, ZoneOffset.UTC).of(GRANTED))
+        assertThat(new WatchLine(TextLayout.NONE, ZoneOffset.UTC).of(GRANTED))
                 .singleElement()
                 .asString()
                 .startsWith("2026-03-01T12:00:00  orders ")
@@ -46,7 +46,7 @@ final class WatchLineTest {
     @Test
     void onlyTheKindIsColoured() {
         List<String> plain = lines(60);
-        List<String> coloured = new WatchLine(Screen.terminal(60, Map.of()), ZoneOffset.UTC).of(GRANTED);
+        List<String> coloured = new WatchLine(TextLayout.terminal(60, Map.of()), ZoneOffset.UTC).of(GRANTED);
 
         assertThat(coloured.get(0)).matches(".*  \u001b\\[\\d+mgranted\u001b\\[0m  .*");
         assertThat(coloured.stream().map(line -> line.replaceAll("\u001b\\[\\d+m", "")))
@@ -54,6 +54,6 @@ final class WatchLineTest {
     }
 
     private static List<String> lines(int columns) {
-        return new WatchLine(Screen.terminal(columns, Map.of("NO_COLOR", "1")), ZoneOffset.UTC).of(GRANTED);
+        return new WatchLine(TextLayout.terminal(columns, Map.of("NO_COLOR", "1")), ZoneOffset.UTC).of(GRANTED);
     }
 }

@@ -120,7 +120,7 @@ public final class GrpcChannels {
         if (zone < 0 && isKnownToUri(host)) {
             return NettyChannelBuilder.forAddress(host, endpoint.port(), credentials);
         }
-        Hosts.registered();
+        HostResolverProvider.ensureRegistered();
         return NettyChannelBuilder.forTarget(uri("/" + endpoint).toString(), credentials)
                 .overrideAuthority(zone < 0 ? host : "[" + host.substring(0, zone) + "]:" + endpoint.port());
     }
@@ -142,14 +142,14 @@ public final class GrpcChannels {
         }
     }
 
-    private static final class Hosts extends NameResolverProvider {
+    private static final class HostResolverProvider extends NameResolverProvider {
 
         static {
-            NameResolverRegistry.getDefaultRegistry().register(new Hosts());
+            NameResolverRegistry.getDefaultRegistry().register(new HostResolverProvider());
         }
 
         /** Registers the resolver, by loading this class. */
-        static void registered() {}
+        static void ensureRegistered() {}
 
         @Override
         protected boolean isAvailable() {

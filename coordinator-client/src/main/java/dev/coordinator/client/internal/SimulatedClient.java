@@ -10,30 +10,30 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Entrance to clients in simulated surroundings, which the public classes don't offer to applications. */
+/** Factory of simulated clients, which the public classes don't offer to applications. */
 public final class SimulatedClient {
 
-    private static volatile @Nullable Function<Surroundings, Coordinator> factory;
+    private static volatile @Nullable Function<SimulationContext, Coordinator> factory;
 
     private SimulatedClient() {}
 
     /** Creates a client. Its event loop makes the first step. */
-    public static Coordinator connect(Surroundings surroundings) {
+    public static Coordinator connect(SimulationContext simulation) {
         try {
             MethodHandles.lookup().ensureInitialized(CoordinatorBuilder.class);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
-        return Objects.requireNonNull(factory, "set by the builder").apply(surroundings);
+        return Objects.requireNonNull(factory, "set by the builder").apply(simulation);
     }
 
     /** Called by the builder when its class is loaded, because its constructor isn't public. */
-    public static void setFactory(Function<Surroundings, Coordinator> newFactory) {
+    public static void setFactory(Function<SimulationContext, Coordinator> newFactory) {
         factory = newFactory;
     }
 
     /**
-     * Surroundings of a simulated client.
+     * Clock, threads and network of a simulated client.
      *
      * @param clock in nanoseconds since any moment; throws {@link java.io.UncheckedIOException} if the client must not rely
      *     on a lease any more
@@ -41,7 +41,7 @@ public final class SimulatedClient {
      * @param taskThreads creates the threads that run tasks of the primary
      * @param seed of the random numbers that spread the requests of many clients
      */
-    public record Surroundings(
+    public record SimulationContext(
             LongSupplier clock,
             EventLoop eventLoop,
             Executor callbacks,

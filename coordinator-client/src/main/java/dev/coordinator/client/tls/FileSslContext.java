@@ -49,9 +49,9 @@ final class FileSslContext extends SslContext {
                 used = now;
             }
             loggedProblem = "";
-        } catch (IllegalArgumentException unfit) {
-            if (!loggedProblem.equals(unfit.getMessage())) {
-                loggedProblem = String.valueOf(unfit.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            if (!loggedProblem.equals(invalid.getMessage())) {
+                loggedProblem = String.valueOf(invalid.getMessage());
                 LOG.log(Level.WARNING, "{0}; the previous content stays in use", loggedProblem);
             }
         }

@@ -62,7 +62,7 @@ final class HostnameVerifyingTrustManager extends X509ExtendedTrustManager {
 
     /** Check by the JDK's trust manager. */
     @FunctionalInterface
-    private interface Check {
+    private interface JdkCheck {
         void run() throws CertificateException;
     }
 
@@ -71,9 +71,9 @@ final class HostnameVerifyingTrustManager extends X509ExtendedTrustManager {
             @Nullable String host,
             SSLParameters parameters,
             Consumer<SSLParameters> use,
-            Check byJava)
+            JdkCheck byJava)
             throws CertificateException {
-        if (!has(certificate, host)) {
+        if (!namesHost(certificate, host)) {
             byJava.run();
             return;
         }
@@ -88,7 +88,8 @@ final class HostnameVerifyingTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private static boolean has(X509Certificate certificate, @Nullable String host) throws CertificateParsingException {
+    private static boolean namesHost(X509Certificate certificate, @Nullable String host)
+            throws CertificateParsingException {
         Collection<List<?>> names = certificate.getSubjectAlternativeNames();
         if (host == null || names == null) {
             return false;

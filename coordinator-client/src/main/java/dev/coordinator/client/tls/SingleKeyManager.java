@@ -113,9 +113,9 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                     return new KeyAndChain(chain, pair);
                 }
             } catch (GeneralSecurityException | IllegalArgumentException ofAnotherKind) {
-                throw notThePair(own, ofAnotherKind);
+                throw mismatch(own, ofAnotherKind);
             }
-            throw notThePair(own, null);
+            throw mismatch(own, null);
         }
 
         private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
@@ -134,7 +134,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
             return signature.verify(signed);
         }
 
-        private static IllegalArgumentException notThePair(ClientTls.Own own, @Nullable Exception reason) {
+        private static IllegalArgumentException mismatch(ClientTls.Own own, @Nullable Exception reason) {
             return new IllegalArgumentException(
                     own.key() + ": this key doesn't belong to the certificate in " + own.certificate(), reason);
         }

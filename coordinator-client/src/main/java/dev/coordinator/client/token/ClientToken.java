@@ -113,24 +113,24 @@ public final class ClientToken {
         private static final int IDLE_SECONDS = 10;
 
         private final ClientToken token;
-        private final ThreadPoolExecutor asking;
+        private final ThreadPoolExecutor tokenReader;
 
         TokenCredentials(ClientToken token) {
             this.token = token;
-            this.asking = new ThreadPoolExecutor(
+            this.tokenReader = new ThreadPoolExecutor(
                     1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
                         Thread thread = new Thread(task, "coordinator-token");
                         thread.setDaemon(true);
                         return thread;
                     });
-            asking.allowCoreThreadTimeOut(true);
+            tokenReader.allowCoreThreadTimeOut(true);
         }
 
         /** Reads the token on a thread of its own, because the source may block. */
         @Override
         public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
             try {
-                asking.execute(() -> apply(applier));
+                tokenReader.execute(() -> apply(applier));
             } catch (RejectedExecutionException full) {
                 applier.fail(Status.UNAVAILABLE.withDescription("too many calls are waiting for a token"));
             }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 
 /** Formats of single values for people. Durations have their own class, {@link HumanDuration}. */
-public final class Words {
+public final class Formats {
 
     private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB", "TiB", "PiB");
 
-    private Words() {}
+    private Formats() {}
 
     /**
      * {@code ROLE_REASON_ANOTHER_HOLDS} is "another holds". Empty for an unspecified value; "unrecognized" for a value
@@ -43,7 +43,7 @@ public final class Words {
             unit++;
         }
         return unit == 0
-                ? Words.count(bytes, "byte")
+                ? Formats.count(bytes, "byte")
                 : String.format(Locale.ROOT, amount < 100 ? "%.1f %s" : "%.0f %s", amount, UNITS.get(unit));
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that gRPC rejects work with streams, unary calls and TLS. */
 @Timeout(180)
-final class TcpChannelsTest {
+final class GrpcChannelsTest {
 
     private static final String HOST = "stack_coordinator";
 

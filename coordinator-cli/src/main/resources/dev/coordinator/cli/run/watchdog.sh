@@ -1,4 +1,4 @@
-# Guard process for one program of `coordctl run`: ends its process group at the deadlines, or when coordctl has died.
+# Watchdog process for one program of `coordctl run`: ends its process group at the deadlines, or when coordctl has died.
 #
 # `bash -s` reads this script from standard input, and then commands from coordctl, one per line:
 #   watch GROUP SIGNAL STOP TERM KILL
@@ -12,7 +12,7 @@
 # The end of standard input means that coordctl has died.
 #
 # Times are hundredths of a second of /proc/uptime, which continues while the machine is suspended or coordctl is stopped.
-# The guard and the program hold a lock on the file PRIMARY_GUARD_LOCK while they live.
+# The watchdog and the program hold a lock on the file PRIMARY_GUARD_LOCK while they live.
 set -u
 shopt -s extglob
 LC_ALL=C
@@ -99,7 +99,7 @@ outlive_coordctl() {
   now
   stop "$stop_signal" $((now + stop_time < kill_at ? now + stop_time : kill_at))
   # A process that survives KILL keeps the lock, so that no other run starts on this host.
-  # If the guard itself was stopped, its deadlines may be long past.
+  # If the watchdog itself was stopped, its deadlines may be long past.
   last=$(((now > kill_at ? now : kill_at) + 500))
   while lives && ((now < last)); do
     ((now < kill_at)) || send KILL
@@ -116,7 +116,7 @@ main() {
   while :; do
     now
     pause=50
-    # Pending commands come first: if the guard has started slowly, they contain later deadlines.
+    # Pending commands come first: if the watchdog has started slowly, they contain later deadlines.
     if [[ -n $group ]] && ! read -r -t 0; then
       act_by_the_clock
       next=$((termed ? kill_at : term_at))

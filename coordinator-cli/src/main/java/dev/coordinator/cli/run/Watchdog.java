@@ -17,18 +17,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Guard process: ends the process group of one program at its deadlines, and when coordctl dies.
+ * Watchdog process: ends the process group of one program at its deadlines, and when coordctl dies.
  *
- * <p>It is a shell script ({@code guard.sh}) that receives itself and then its commands on standard input. The end of
- * the input means that coordctl has died. While it lives, only the guard sends signals to the group, so that no program
+ * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end of
+ * the input means that coordctl has died. While it lives, only the watchdog sends signals to the group, so that no program
  * is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may take
  * seconds.
  */
-final class GuardProcess {
+final class Watchdog {
 
     /**
      * Name of the process. Its command line does not contain "coordctl": if {@code pkill -f coordctl} kills coordctl,
-     * the guard survives and ends the program.
+     * the watchdog survives and ends the program.
      */
     private static final String NAME = "primary-guard";
 
@@ -37,7 +37,7 @@ final class GuardProcess {
     private static final String WATCHING = "watching";
 
     /**
-     * How many commands in a row may find the guard stopped (SIGSTOP) before it is replaced; the first ones wait in its
+     * How many commands in a row may find the watchdog stopped (SIGSTOP) before it is replaced; the first ones wait in its
      * pipe.
      */
     private static final int MAX_STOPPED_IN_A_ROW = 3;
@@ -48,18 +48,18 @@ final class GuardProcess {
     private volatile boolean watching;
     private int timesStopped;
 
-    private GuardProcess(Process process) {
+    private Watchdog(Process process) {
         this.process = process;
         this.in = process.getOutputStream();
     }
 
     /**
-     * Starts a guard for a process group.
+     * Starts a watchdog for a process group.
      *
      * @param stopSignal sent when the time is over, or when coordctl has died
-     * @param onWatching runs on another thread once the guard watches the group
+     * @param onWatching runs on another thread once the watchdog watches the group
      */
-    static GuardProcess start(
+    static Watchdog start(
             long group, Path lock, String stopSignal, Duration toStop, StopDeadlines deadlines, Runnable onWatching)
             throws IOException {
         ProcessBuilder builder =
@@ -67,17 +67,17 @@ final class GuardProcess {
         builder.environment().put(LOCK, lock.toString());
         builder.environment().put(CLOCK_OFFSET, Long.toString(UptimeClock.SYSTEM.offset()));
         builder.environment().remove("BASH_ENV"); // Otherwise bash first runs the script that it names.
-        GuardProcess guard = new GuardProcess(builder.start());
-        Thread reader = new Thread(() -> guard.read(onWatching), NAME);
+        Watchdog watchdog = new Watchdog(builder.start());
+        Thread reader = new Thread(() -> watchdog.read(onWatching), NAME);
         reader.setDaemon(true);
         reader.start();
-        if (!guard.write(script())
-                || !guard.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
+        if (!watchdog.write(script())
+                || !watchdog.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
                         + deadlines.stopAt() + " " + deadlines.killAt())) {
-            guard.process.destroyForcibly();
-            throw new IOException("the guard process has ended at once");
+            watchdog.process.destroyForcibly();
+            throw new IOException("the watchdog has ended at once");
         }
-        return guard;
+        return watchdog;
     }
 
     boolean isAlive() {
@@ -88,7 +88,7 @@ final class GuardProcess {
         return watching && process.isAlive();
     }
 
-    /** Sends new deadlines. Returns false if the guard has died, as the methods below do. */
+    /** Sends new deadlines. Returns false if the watchdog has died, as the methods below do. */
     boolean extendDeadlines(StopDeadlines deadlines) {
         return send(clockCorrection() + "until " + deadlines.stopAt() + " " + deadlines.killAt());
     }
@@ -107,9 +107,9 @@ final class GuardProcess {
     }
 
     /**
-     * Lets the guard end what the program has left behind, and then itself.
+     * Lets the watchdog end what the program has left behind, and then itself.
      *
-     * @return whether the guard stopped the program at a deadline; empty if it died before it could report
+     * @return whether the watchdog stopped the program at a deadline; empty if it died before it could report
      */
     Optional<Boolean> finish(Duration timeout) {
         send("done");
@@ -123,7 +123,7 @@ final class GuardProcess {
     }
 
     /**
-     * Whether the guard is stopped (SIGSTOP). It can't act then, and its pipe would fill up and block this process.
+     * Whether the watchdog is stopped (SIGSTOP). It can't act then, and its pipe would fill up and block this process.
      */
     private boolean isStopped() {
         try {
@@ -157,7 +157,7 @@ final class GuardProcess {
     private Optional<String> awaitReport(Duration timeout) {
         try {
             String line = reports.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return Optional.ofNullable(line).filter(heard -> !heard.isEmpty());
+            return Optional.ofNullable(line).filter(report -> !report.isEmpty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -182,12 +182,12 @@ final class GuardProcess {
     }
 
     private static byte[] script() {
-        return resource("guard.sh").getBytes(StandardCharsets.UTF_8);
+        return resource("watchdog.sh").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Reads a script from the resources of this package. */
     static String resource(String name) {
-        try (InputStream script = GuardProcess.class.getResourceAsStream(name)) {
+        try (InputStream script = Watchdog.class.getResourceAsStream(name)) {
             if (script == null) {
                 throw new IllegalStateException(name + " is missing");
             }
@@ -197,7 +197,7 @@ final class GuardProcess {
         }
     }
 
-    /** Sends a signal to a process group without a guard. */
+    /** Sends a signal to a process group without a watchdog. */
     static void signalDirectly(long group, String name) {
         try {
             Process kill = new ProcessBuilder(

@@ -13,17 +13,17 @@ import java.util.OptionalInt;
  * @param columns width of the terminal; empty if the output is not a terminal: then nothing is cut or wrapped
  * @param colours whether to use colours
  */
-public record Screen(OptionalInt columns, boolean colours) {
+public record TextLayout(OptionalInt columns, boolean colours) {
 
     /** Text is not wrapped to fewer columns than this; then the terminal wraps it. */
     private static final int MIN_COLUMNS = 12;
 
     /** Output to a file or a pipe. */
-    public static final Screen NONE = new Screen(OptionalInt.empty(), false);
+    public static final TextLayout NONE = new TextLayout(OptionalInt.empty(), false);
 
     /** A terminal of this width, with colours unless the environment disables them (see no-color.org). */
-    public static Screen terminal(int columns, Map<String, String> environment) {
-        return new Screen(OptionalInt.of(columns), coloursWanted(environment));
+    public static TextLayout terminal(int columns, Map<String, String> environment) {
+        return new TextLayout(OptionalInt.of(columns), coloursWanted(environment));
     }
 
     /** False if the environment disables colours. */

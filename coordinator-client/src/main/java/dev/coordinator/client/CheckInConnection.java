@@ -4,7 +4,7 @@ import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.v1.CheckInResponse;
 
 /** Connection to one node. Used on the event loop only. */
-interface Connection {
+interface CheckInConnection {
 
     /** Sends a request. It gets a response, a failure, or neither. */
     void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler);
@@ -13,13 +13,13 @@ interface Connection {
     void close();
 
     /** Listener for events of a connection, called on the event loop. */
-    interface Listener {
+    interface ConnectionListener {
 
         /** A response arrived, so the connection works. */
-        void responseReceived(Connection connection);
+        void responseReceived(CheckInConnection connection);
 
         /** The connection can't be used any more. */
-        void connectionFailed(Connection connection, FailureKind failureKind, String reason);
+        void connectionFailed(CheckInConnection connection, FailureKind failureKind, String reason);
 
         void tlsFailed(String problem);
 
@@ -37,7 +37,7 @@ interface Connection {
         ABORTED
     }
 
-    /** Handler of the responses to requests. Called on the event loop, never from within {@link Connection#send}. */
+    /** Handler of the responses to requests. Called on the event loop, never from within {@link CheckInConnection#send}. */
     interface ResponseHandler {
 
         void onCheckIn(long seq, CheckInResponse response);

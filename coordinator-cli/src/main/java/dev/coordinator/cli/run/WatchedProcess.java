@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Program in its own session and process group, under a guard process.
+ * Program in its own session and process group, under a watchdog process.
  *
  * <p>It starts as a shell ({@code program.sh}) that waits for a start token in the program's {@link ProcessGroupRecord}, and
- * then becomes the program. The token is written once the guard watches; if coordctl dies before, the shell exits. The
+ * then becomes the program. The token is written once the watchdog watches; if coordctl dies before, the shell exits. The
  * shell locks the record's file, and the program keeps the lock through the open file.
  */
-final class GuardedProcess {
+final class WatchedProcess {
 
     /**
-     * Minimum extension of the deadlines that is sent to the guard, in hundredths of a second; less is rounding of the
+     * Minimum extension of the deadlines that is sent to the watchdog, in hundredths of a second; less is rounding of the
      * clock.
      */
     private static final int MIN_EXTENSION = 10;
@@ -29,13 +29,13 @@ final class GuardedProcess {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Maximum time that a started program may run without a guard, in hundredths of a second. If coordctl dies in this
+     * Maximum time that a started program may run without a watchdog, in hundredths of a second. If coordctl dies in this
      * time, nothing ends the program.
      */
-    private static final int MAX_UNGUARDED = 1_000;
+    private static final int MAX_UNWATCHED = 1_000;
 
-    /** Minimum time between two starts of a guard, in case it ends at once. */
-    private static final long GUARD_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Minimum time between two starts of a watchdog, in case it ends at once. */
+    private static final long WATCHDOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long KILL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -46,46 +46,46 @@ final class GuardedProcess {
     private final Optional<String> stopSignal;
     private final Duration toStop;
     private final UptimeClock uptimeClock = UptimeClock.system();
-    private GuardProcess guard;
-    private long guardStarted = System.nanoTime();
+    private Watchdog watchdog;
+    private long watchdogStarted = System.nanoTime();
     private StopDeadlines deadlines;
-    private long guardedUntil;
+    private long watchedUntil;
     private Optional<String> sentStopSignal = Optional.empty();
     private boolean started;
 
-    private GuardedProcess(
-            Process process, ProcessSpec spec, Path lock, String word, Duration toStop, StopDeadlines deadlines)
+    private WatchedProcess(
+            Process process, ProcessSpec spec, Path lock, String startToken, Duration toStop, StopDeadlines deadlines)
             throws IOException {
         this.process = process;
         this.lock = lock;
-        this.startToken = word;
+        this.startToken = startToken;
         this.stopSignal = spec.stopSignal();
         this.toStop = toStop;
         this.deadlines = deadlines;
-        this.guardedUntil = deadlines.stopAt();
+        this.watchedUntil = deadlines.stopAt();
         this.record = ProcessGroupRecord.of(process.pid());
         record.write(lock, "");
-        this.guard = newGuard();
+        this.watchdog = newWatchdog();
     }
 
     /**
-     * Starts the shell; the program itself starts as soon as a guard watches.
+     * Starts the shell; the program itself starts as soon as a watchdog watches.
      *
      * @throws IOException when this host can't start it now
      */
-    static GuardedProcess start(ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines)
+    static WatchedProcess start(ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines)
             throws IOException {
-        String word = UUID.randomUUID().toString();
+        String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
         List<String> command = new ArrayList<>(List.of(
                 "setsid",
                 "bash",
                 "-p", // Ignores BASH_ENV.
                 "-c",
-                GuardProcess.resource("program.sh"),
+                Watchdog.resource("program.sh"),
                 "coordctl-run",
                 lock.toString(),
-                word,
+                startToken,
                 Long.toString(ProcessHandle.current().pid()),
                 InheritedProcessState.ignoredSignals(),
                 Integer.toString(lastArguments)));
@@ -101,10 +101,10 @@ final class GuardedProcess {
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         try {
-            return new GuardedProcess(process, spec, lock, word, toStop, deadlines);
+            return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines);
         } catch (IOException e) {
             process.destroyForcibly();
-            GuardProcess.signalDirectly(process.pid(), "KILL"); // The guard may have started it before it died.
+            Watchdog.signalDirectly(process.pid(), "KILL"); // The watchdog may have started it before it died.
             throw e;
         }
     }
@@ -139,42 +139,42 @@ final class GuardedProcess {
         }
     }
 
-    /** Extends the deadlines, and replaces a dead guard. To be called periodically until {@link #stop}. */
+    /** Extends the deadlines, and replaces a dead watchdog. To be called periodically until {@link #stop}. */
     synchronized void extendDeadlines(StopDeadlines newStopDeadlines) {
         boolean later = newStopDeadlines.killAt() >= deadlines.killAt() + MIN_EXTENSION;
         deadlines = later ? newStopDeadlines : deadlines;
-        boolean guarded = later ? guard.extendDeadlines(newStopDeadlines) : guard.isAlive();
-        if (!guarded) {
-            replaceGuard();
-        } else if (guard.isWatching()) {
+        boolean watched = later ? watchdog.extendDeadlines(newStopDeadlines) : watchdog.isAlive();
+        if (!watched) {
+            replaceWatchdog();
+        } else if (watchdog.isWatching()) {
             startProgram();
-            guardedUntil = started
-                    ? Math.min(deadlines.stopAt(), uptimeClock.hundredths() + MAX_UNGUARDED)
+            watchedUntil = started
+                    ? Math.min(deadlines.stopAt(), uptimeClock.hundredths() + MAX_UNWATCHED)
                     : deadlines.stopAt();
         }
     }
 
     /**
-     * Whether the program has been without a guard for too long: ten seconds if it was started, otherwise the duration
+     * Whether the program has been without a watchdog for too long: ten seconds if it was started, otherwise the duration
      * of the lease.
      */
-    synchronized boolean isUnguarded() {
-        return !guard.isWatching() && uptimeClock.hundredths() >= guardedUntil;
+    synchronized boolean isUnwatched() {
+        return !watchdog.isWatching() && uptimeClock.hundredths() >= watchedUntil;
     }
 
     synchronized void signal(String name) {
-        if (!guard.signal(name)) {
-            GuardProcess.signalDirectly(process.pid(), name);
+        if (!watchdog.signal(name)) {
+            Watchdog.signalDirectly(process.pid(), name);
         }
     }
 
     /**
      * Asks the program to stop, once. It is killed at {@code kill}, or earlier if a later call says so.
      *
-     * @param wish signal to use if the user has configured none; empty: TERM
+     * @param preferredSignal signal to use if the user has configured none; empty: TERM
      */
-    void stop(Optional<String> wish, long kill) {
-        stopWith(orTerm(stopSignal.or(() -> wish)), kill);
+    void stop(Optional<String> preferredSignal, long kill) {
+        stopWith(orTerm(stopSignal.or(() -> preferredSignal)), kill);
     }
 
     /** Kills the process group now. */
@@ -190,26 +190,26 @@ final class GuardedProcess {
         deadlines = new StopDeadlines(Math.min(deadlines.stopAt(), kill), kill);
         if (!started) {
             process.destroyForcibly();
-        } else if (!guard.stop(signal, kill) && !replaceGuard()) {
-            GuardProcess.signalDirectly(process.pid(), signal);
+        } else if (!watchdog.stop(signal, kill) && !replaceWatchdog()) {
+            Watchdog.signalDirectly(process.pid(), signal);
         }
     }
 
-    void killWithoutGuard() {
-        GuardProcess.signalDirectly(process.pid(), "KILL");
+    void killWithoutWatchdog() {
+        Watchdog.signalDirectly(process.pid(), "KILL");
     }
 
     /**
      * Cleans up after the program has ended: ends the processes that it has left behind.
      *
-     * @return whether the guard stopped the program at a deadline, before this process did
+     * @return whether the watchdog stopped the program at a deadline, before this process did
      */
     boolean finish() {
         if (!hasStarted()) {
-            guard.kill();
+            watchdog.kill();
             return false;
         }
-        Optional<Boolean> byClock = guard.finish(toStop.plus(KILL_TIMEOUT));
+        Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT));
         if (byClock.isEmpty()) {
             killLeftovers();
         }
@@ -228,7 +228,7 @@ final class GuardedProcess {
     private void killLeftovers() {
         long end = System.nanoTime() + KILL_TIMEOUT.toNanos();
         while (!record.liveProcesses().isEmpty() && System.nanoTime() - end < 0) {
-            killWithoutGuard();
+            killWithoutWatchdog();
             LockSupport.parkNanos(KILL_INTERVAL_NANOS);
         }
     }
@@ -237,22 +237,22 @@ final class GuardedProcess {
         return process.exitValue();
     }
 
-    private GuardProcess newGuard() throws IOException {
-        guardStarted = System.nanoTime();
-        return GuardProcess.start(process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram);
+    private Watchdog newWatchdog() throws IOException {
+        watchdogStarted = System.nanoTime();
+        return Watchdog.start(process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram);
     }
 
     /**
-     * Replaces the guard at once, but not repeatedly if none can be started. The program continues: see {@link
-     * #isUnguarded}.
+     * Replaces the watchdog at once, but not repeatedly if none can be started. The program continues: see {@link
+     * #isUnwatched}.
      */
-    private boolean replaceGuard() {
-        if (!process.isAlive() || System.nanoTime() - guardStarted < GUARD_INTERVAL_NANOS) {
+    private boolean replaceWatchdog() {
+        if (!process.isAlive() || System.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS) {
             return false;
         }
         try {
-            guard = newGuard();
-            sentStopSignal.ifPresent(signal -> guard.stop(signal, deadlines.killAt()));
+            watchdog = newWatchdog();
+            sentStopSignal.ifPresent(signal -> watchdog.stop(signal, deadlines.killAt()));
             return true;
         } catch (IOException e) {
             return false;

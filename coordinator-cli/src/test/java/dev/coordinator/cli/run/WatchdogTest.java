@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Guards and their programs, as real processes. */
 @Timeout(60)
-class GuardProcessTest {
+class WatchdogTest {
 
     private static final Duration TO_STOP = Duration.ofMillis(300);
     private static final long LONG = 6_000;
@@ -33,7 +33,7 @@ class GuardProcessTest {
 
     private Path lock = Path.of("");
     private final UptimeClock uptimeClock = UptimeClock.system();
-    private final List<GuardedProcess> started = new ArrayList<>();
+    private final List<WatchedProcess> started = new ArrayList<>();
 
     @BeforeEach
     void makeLock() throws Exception {
@@ -42,13 +42,13 @@ class GuardProcessTest {
 
     @AfterEach
     void killWhatIsLeft() {
-        started.forEach(GuardedProcess::killWithoutGuard);
+        started.forEach(WatchedProcess::killWithoutWatchdog);
     }
 
     @Test
     void aProgramReceivesItsEnvironmentAndItsStatusIsReported() throws Exception {
         Path file = directory.resolve("told");
-        GuardedProcess process =
+        WatchedProcess process =
                 start("echo \"$COORDINATOR_EPOCH $1\" >" + file + "; cat >>" + file + "; exit 7", LONG);
 
         awaitEnd(process);
@@ -59,7 +59,7 @@ class GuardProcessTest {
 
     @Test
     void aProgramThatIgnoresTermIsKilledInTime() throws Exception {
-        GuardedProcess process = start(stubborn(), LONG);
+        WatchedProcess process = start(stubborn(), LONG);
 
         await().until(() -> Files.exists(ready()));
         process.stop(Optional.empty(), uptimeClock.hundredths() + 20);
@@ -71,7 +71,7 @@ class GuardProcessTest {
 
     @Test
     void withoutNewDeadlinesTheGuardKeepsTheLastOnes() throws Exception {
-        GuardedProcess process = start(stubborn(), SOON);
+        WatchedProcess process = start(stubborn(), SOON);
 
         awaitEnd(process);
         assertThat(ready()).exists();
@@ -79,19 +79,19 @@ class GuardProcessTest {
         assertThat(process.finish()).isTrue();
     }
 
-    /** Requested by the guard at the deadline, or by coordctl. */
+    /** Requested by the watchdog at the deadline, or by coordctl. */
     @Test
     void aProgramIsStoppedWithItsStopSignal() throws Exception {
         String script = "trap '' TERM INT; trap 'exit 9' QUIT; echo >" + ready() + "; while :; do sleep 0.01; done";
         ProcessSpec processSpec = new ProcessSpec(List.of("bash", "-c", script), Map.of(), Optional.of("QUIT"), false);
 
-        GuardedProcess forgotten = start(processSpec.forLease("17", "GRANTED"), SOON);
+        WatchedProcess forgotten = start(processSpec.forLease("17", "GRANTED"), SOON);
         awaitEnd(forgotten);
         assertThat(forgotten.exitStatus()).isEqualTo(9);
         assertThat(forgotten.finish()).isTrue();
 
         Files.delete(ready());
-        GuardedProcess asked = start(processSpec, LONG);
+        WatchedProcess asked = start(processSpec, LONG);
         await().until(() -> Files.exists(ready()));
         asked.stop(Optional.of("INT"), uptimeClock.hundredths() + LONG);
         awaitEnd(asked);
@@ -103,7 +103,7 @@ class GuardProcessTest {
     void aProgramNeverStartsAfterItsCoordctlDied() throws Exception {
         String start = "setsid bash -p -c \"$0\" coordctl-run \"$1\" word $$ '' 0 touch \"$2\" & echo $!; read line";
         Process coordctl = new ProcessBuilder(
-                        "bash", "-c", start, GuardProcess.resource("program.sh"), lock.toString(), ready().toString())
+                        "bash", "-c", start, Watchdog.resource("program.sh"), lock.toString(), ready().toString())
                 .start();
         long shell = Long.parseLong(coordctl.inputReader().lines().findFirst().orElseThrow());
 
@@ -118,7 +118,7 @@ class GuardProcessTest {
     @Test
     void childProcessesOfAProgramAreKilled() throws Exception {
         Path child = directory.resolve("child");
-        GuardedProcess process =
+        WatchedProcess process =
                 start("(trap '' TERM; while :; do sleep 0.01; done) & echo $! >" + child + "; exit 0", LONG);
         awaitEnd(process);
 
@@ -132,7 +132,7 @@ class GuardProcessTest {
 
     @Test
     void theProgramHoldsTheLockWhileItRuns() throws Exception {
-        GuardedProcess process = start("sleep 600", LONG);
+        WatchedProcess process = start("sleep 600", LONG);
         await().until(this::isLocked);
 
         process.stop(Optional.empty(), uptimeClock.hundredths() + LONG);
@@ -144,7 +144,7 @@ class GuardProcessTest {
 
     @Test
     void aProgramThatCannotStartHasTheExitStatusOfShells() throws Exception {
-        GuardedProcess process =
+        WatchedProcess process =
                 start(new ProcessSpec(List.of(directory.resolve("none").toString()), Map.of()), LONG);
 
         awaitEnd(process);
@@ -152,14 +152,14 @@ class GuardProcessTest {
         process.finish();
     }
 
-    private GuardedProcess start(String script, long within) throws Exception {
+    private WatchedProcess start(String script, long within) throws Exception {
         return start(
                 new ProcessSpec(List.of("bash", "-c", script, "bash", "argument"), Map.of()).forLease("17", "GRANTED"),
                 within);
     }
 
-    private GuardedProcess start(ProcessSpec processSpec, long within) throws Exception {
-        GuardedProcess process = GuardedProcess.start(processSpec, lock, TO_STOP, limits(within));
+    private WatchedProcess start(ProcessSpec processSpec, long within) throws Exception {
+        WatchedProcess process = WatchedProcess.start(processSpec, lock, TO_STOP, limits(within));
         started.add(process);
         return process;
     }
@@ -177,7 +177,7 @@ class GuardProcessTest {
         return new StopDeadlines(now + within / 2, now + within);
     }
 
-    private static void awaitEnd(GuardedProcess process) throws InterruptedException {
+    private static void awaitEnd(WatchedProcess process) throws InterruptedException {
         assertThat(process.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
     }
 

@@ -1,0 +1,106 @@
+package dev.coordinator.client.tls;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
+/** Explains TLS failures of gRPC calls in plain English. */
+public final class TlsErrorMessages {
+
+    /** Part of the message of HTTP/2 when a TLS port responds to plaintext with an alert. */
+    private static final String ALERT_IN_PLAINTEXT = "Hex dump for first 5 bytes: 1503";
+
+    /** Message when the port closes the connection instead. */
+    private static final String CLOSED_BY_PEER = "Network closed for unknown reason";
+
+    private static final String CLOSED_HINT =
+            "closed the connection without a response; does it require TLS, or has it stopped?";
+
+    private static final Map<String, String> ALERTS = Map.of(
+            "certificate_required", "requires a client certificate, and received none",
+            // Java sends this alert if it received none.
+            "bad_certificate", "requires a client certificate that is issued by an authority it trusts",
+            "certificate_unknown", "rejects the client certificate: its issuer is not trusted",
+            "unknown_ca", "rejects the client certificate: its issuer is not trusted",
+            "certificate_expired", "rejects the client certificate: it has expired",
+            "protocol_version", "doesn't support TLS 1.3",
+            "no_application_protocol", "uses TLS, but is not the gRPC port of a coordinator");
+
+    private TlsErrorMessages() {}
+
+    /**
+     * Explains a failure. The text continues a sentence whose subject is the node: "uses plaintext, not TLS".
+     *
+     * @return empty if the failure has nothing to do with TLS, as far as can be detected
+     */
+    public static Optional<String> of(Throwable failure) {
+        Optional<String> found = Optional.empty();
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < 32; depth++) {
+            Optional<String> explanation = explain(cause);
+            found = explanation.isPresent() ? explanation : found; // The innermost cause is the most specific.
+            cause = cause.getCause();
+        }
+        return found;
+    }
+
+    /**
+     * Like {@link #of}, but also explains a closed connection, which may mean that a plaintext client has called a TLS
+     * port. A node that stops looks the same, so show this text to a user, but don't raise an alarm for it.
+     */
+    public static Optional<String> suspected(Throwable failure) {
+        return of(failure).or(() -> wasClosed(failure) ? Optional.of(CLOSED_HINT) : Optional.empty());
+    }
+
+    private static boolean wasClosed(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return String.valueOf(failure.getMessage()).endsWith(CLOSED_BY_PEER)
+                || (cause != null && String.valueOf(cause.getMessage()).contains("Connection reset"));
+    }
+
+    private static Optional<String> explain(Throwable cause) {
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof NotSslRecordException) {
+            return Optional.of("uses plaintext, not TLS");
+        }
+        if (cause instanceof CertificateExpiredException) {
+            return Optional.of("its certificate has expired (" + message + ")");
+        }
+        if (cause instanceof CertificateNotYetValidException) {
+            return Optional.of("its certificate is not valid yet (" + message + "); check the clocks");
+        }
+        if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
+            return Optional.of("its certificate is not issued by a trusted authority; check the CA file");
+        }
+        if (cause instanceof CertificateException && (message.startsWith("No ") || message.contains("IP address"))) {
+            return Optional.of("its certificate is for another host (" + message + ")");
+        }
+        if (cause instanceof SSLException) {
+            return alert(message).or(() -> handshake(cause, message));
+        }
+        if (message.startsWith("Failed ALPN negotiation")) {
+            return Optional.of("uses TLS, but is not the gRPC port of a coordinator");
+        }
+        return message.contains(ALERT_IN_PLAINTEXT) ? Optional.of("uses TLS, not plaintext") : Optional.empty();
+    }
+
+    private static Optional<String> alert(String message) {
+        return message.startsWith("Received fatal alert: ")
+                ? Optional.ofNullable(ALERTS.get(message.substring("Received fatal alert: ".length())))
+                        .or(() -> Optional.of("aborted the TLS handshake: " + message))
+                : Optional.empty();
+    }
+
+    private static Optional<String> handshake(Throwable cause, String message) {
+        return cause instanceof SSLHandshakeException
+                ? Optional.of("the TLS handshake failed: " + message)
+                : Optional.empty();
+    }
+}
