@@ -225,8 +225,8 @@ public final class Coordctl {
         }
 
         /**
-         * Reports an unexpected argument. A group that takes an argument itself may have taken a mistyped subcommand for
-         * it.
+         * Reports an unexpected argument. A group that takes an argument itself may have taken a mistyped subcommand
+         * for it.
          */
         private static String unexpectedArgument(CommandSpec command, String word) {
             if (command.subcommands().isEmpty()) {

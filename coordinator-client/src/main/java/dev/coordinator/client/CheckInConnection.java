@@ -37,7 +37,9 @@ interface CheckInConnection {
         ABORTED
     }
 
-    /** Handler of the responses to requests. Called on the event loop, never from within {@link CheckInConnection#send}. */
+    /**
+     * Handler of the responses to requests. Called on the event loop, never from within {@link CheckInConnection#send}.
+     */
     interface ResponseHandler {
 
         void onCheckIn(long seq, CheckInResponse response);

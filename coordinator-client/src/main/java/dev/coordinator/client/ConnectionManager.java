@@ -222,9 +222,9 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
     }
 
     /**
-     * Log of outages that affect all memberships of a client. Logs one warning for each kind of failure until a check-in
-     * succeeds. What ends within one round through the endpoints, such as the restart of one node, isn't logged. Used on
-     * the event loop only.
+     * Log of outages that affect all memberships of a client. Logs one warning for each kind of failure until a
+     * check-in succeeds. What ends within one round through the endpoints, such as the restart of one node, isn't
+     * logged. Used on the event loop only.
      */
     static final class OutageLog {
 

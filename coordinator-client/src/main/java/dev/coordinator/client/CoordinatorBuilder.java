@@ -9,6 +9,7 @@ import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.security.SecureRandom;
@@ -125,8 +126,9 @@ public final class CoordinatorBuilder {
         }
         // Later changes of this builder must not affect the client.
         ChannelCredentials channelCredentials = credentials;
-        Optional<ClientToken> clientToken = token;
-        return endpoint -> GrpcChannels.openForCheckIns(endpoint, channelCredentials, clientToken);
+        // One for all channels, so that one thread at a time reads the token.
+        Optional<ClientInterceptor> interceptor = token.map(ClientToken::interceptor);
+        return endpoint -> GrpcChannels.openForCheckIns(endpoint, channelCredentials, interceptor);
     }
 
     ThreadFactory taskThreads() {

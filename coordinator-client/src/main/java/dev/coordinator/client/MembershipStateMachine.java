@@ -484,8 +484,8 @@ final class MembershipStateMachine {
     }
 
     /**
-     * Action that the {@link MembershipStateMachine} requests. The actions are to be done in order, after the new state has been
-     * published.
+     * Action that the {@link MembershipStateMachine} requests. The actions are to be done in order, after the new state
+     * has been published.
      */
     sealed interface Effect {
 
@@ -495,7 +495,8 @@ final class MembershipStateMachine {
         /**
          * Switches to another endpoint, because the one that received the latest request can't be relied on.
          *
-         * @param timedOut true if there was no response in time, false if the node responded that it can't serve the request
+         * @param timedOut true if there was no response in time, false if the node responded that it can't serve the
+         *     request
          */
         record SwitchEndpoint(boolean timedOut) implements Effect {}
 
@@ -520,10 +521,10 @@ final class MembershipStateMachine {
     }
 
     /**
-     * Proof that a run may act for its instance: names dead runs that it supersedes, or shows by a nonce that it is alive
-     * itself.
+     * Proof that a run may act for its instance: names dead runs that it supersedes, or shows by a nonce that it is
+     * alive itself.
      */
-    final class IncarnationProof {
+    private static final class IncarnationProof {
 
         private List<Long> supersedes;
         private long nonce;

@@ -1,17 +1,12 @@
 package dev.coordinator.client;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.tls.TlsErrorMessages;
 import io.grpc.Status.Code;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Failure of a request. Whether the cluster applied the request is unknown in every case; the higher sequence number of
@@ -58,43 +53,19 @@ sealed interface RequestFailure {
 
     static RequestFailure of(Status status) {
         Code code = io.grpc.Status.fromCodeValue(status.getCode()).getCode();
-        String reason =
-                detail(status, ErrorInfo.class).map(ErrorInfo::getReason).orElse("");
+        ErrorDetails details = ErrorDetails.of(status);
+        String reason = details.reason();
         String message = code + (reason.isEmpty() ? "" : " " + reason) + ": " + status.getMessage();
+        RetryLater retryLater = new RetryLater(message, details.retryAfter().orElse(Duration.ZERO));
         return switch (code) {
-            case UNAVAILABLE -> reason.isEmpty() ? new Unreachable(message) : retryLater(status, message);
+            case UNAVAILABLE -> reason.isEmpty() ? new Unreachable(message) : retryLater;
             case OK, CANCELLED, UNKNOWN, INTERNAL, DEADLINE_EXCEEDED -> new Unreachable(message);
-            case ABORTED -> retryLater(status, message);
-            case RESOURCE_EXHAUSTED ->
-                reason.equals("LIMIT_REACHED") ? new PermanentRejection(message) : retryLater(status, message);
+            case ABORTED -> retryLater;
+            case RESOURCE_EXHAUSTED -> reason.equals("LIMIT_REACHED") ? new PermanentRejection(message) : retryLater;
             case NOT_FOUND ->
                 reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new PermanentRejection(message);
-            case FAILED_PRECONDITION ->
-                reason.equals("STALE_SEQUENCE") ? retryLater(status, message) : new PermanentRejection(message);
+            case FAILED_PRECONDITION -> reason.equals("STALE_SEQUENCE") ? retryLater : new PermanentRejection(message);
             default -> new PermanentRejection(message);
         };
-    }
-
-    private static RequestFailure retryLater(Status status, String message) {
-        Optional<Duration> delay = detail(status, RetryInfo.class).map(info -> bounded(info.getRetryDelay()));
-        return new RetryLater(message, delay.orElse(Duration.ZERO));
-    }
-
-    private static Duration bounded(com.google.protobuf.Duration delay) {
-        boolean valid = delay.getSeconds() >= 0 && delay.getNanos() >= 0;
-        return valid ? Duration.ofSeconds(Math.min(delay.getSeconds(), 3600), delay.getNanos()) : Duration.ZERO;
-    }
-
-    private static <T extends Message> Optional<T> detail(Status status, Class<T> type) {
-        for (Any detail : status.getDetailsList()) {
-            try {
-                if (detail.is(type)) {
-                    return Optional.of(detail.unpack(type));
-                }
-            } catch (InvalidProtocolBufferException unreadable) {
-                // Ignored: the code of the status is still known.
-            }
-        }
-        return Optional.empty();
     }
 }

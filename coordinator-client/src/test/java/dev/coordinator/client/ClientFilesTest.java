@@ -54,7 +54,8 @@ final class ClientFilesTest {
         return new byte[][] {
             marked.getBytes(StandardCharsets.UTF_8),
             marked.getBytes(StandardCharsets.UTF_16LE),
-            marked.getBytes(StandardCharsets.UTF_16BE)
+            marked.getBytes(StandardCharsets.UTF_16BE),
+            text.getBytes(StandardCharsets.UTF_16LE)
         };
     }
 }

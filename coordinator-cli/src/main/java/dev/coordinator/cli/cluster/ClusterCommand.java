@@ -38,6 +38,7 @@ import picocli.CommandLine.Command;
             "  coordctl cluster drain n3",
         })
 public final class ClusterCommand extends CommandGroup {
+
     @Command(
             name = "status",
             description = {
@@ -81,9 +82,9 @@ public final class ClusterCommand extends CommandGroup {
 
         /** The certificates that the nodes' listeners present. */
         private static Table certificates(ClusterStatus clusterStatus, long nowMillis) {
-            record Presented(String node, ListenerCertificate certificate) {}
-            return new Columns<Presented>()
-                    .add("NODE", Presented::node)
+            record NodeCertificate(String node, ListenerCertificate certificate) {}
+            return new Columns<NodeCertificate>()
+                    .add("NODE", NodeCertificate::node)
                     .add("LISTENER", each -> each.certificate().getListener())
                     .add("SUBJECT", each -> each.certificate().getSubject())
                     .add("NAMES", each -> String.join(" ", each.certificate().getSubjectAltNamesList()))
@@ -92,7 +93,7 @@ public final class ClusterCommand extends CommandGroup {
                     .of(clusterStatus.nodes().stream()
                             .flatMap(node -> node.status().stream())
                             .flatMap(status -> status.getCertificatesList().stream()
-                                    .map(certificate -> new Presented(status.getNodeId(), certificate)))
+                                    .map(certificate -> new NodeCertificate(status.getNodeId(), certificate)))
                             .toList());
         }
 

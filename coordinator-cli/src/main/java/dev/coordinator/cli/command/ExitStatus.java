@@ -1,6 +1,6 @@
 package dev.coordinator.cli.command;
 
-import dev.coordinator.cli.connection.ErrorDetails;
+import dev.coordinator.client.internal.ErrorDetails;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 

@@ -64,8 +64,8 @@ public final class CompletionCommand extends CliCommand {
     }
 
     /**
-     * Hidden command that the scripts of {@link CompletionCommand} call at each Tab. It never fails, because a shell has no
-     * place for errors.
+     * Hidden command that the scripts of {@link CompletionCommand} call at each Tab. It never fails, because a shell
+     * has no place for errors.
      */
     @Command(
             name = "complete",

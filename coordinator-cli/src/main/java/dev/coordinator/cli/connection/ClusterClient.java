@@ -2,6 +2,7 @@ package dev.coordinator.cli.connection;
 
 import dev.coordinator.cli.connection.NodeConnection.PendingCall;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;

@@ -3,6 +3,7 @@ package dev.coordinator.cli.connection;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.tls.TlsErrorMessages;
 import io.grpc.Context;
 import io.grpc.Status;

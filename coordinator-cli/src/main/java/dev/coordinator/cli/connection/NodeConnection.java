@@ -46,7 +46,7 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
             Supplier<ChannelCredentials> credentials,
             Optional<ClientToken> token,
             EventLoopGroup group) {
-        NettyChannelBuilder builder = GrpcChannels.builder(endpoint, credentials, token);
+        NettyChannelBuilder builder = GrpcChannels.builder(endpoint, credentials, token.map(ClientToken::interceptor));
         if (endpoint instanceof TcpEndpoint) {
             builder.channelType(NioSocketChannel.class);
         }

@@ -4,7 +4,7 @@
  * <p>A read is tried at every endpoint in turn. A change is only repeated while it is certain that it was not executed,
  * or if it is safe to repeat.
  *
- * <p><b>May import</b> gRPC and the client library's TLS, and nothing else of this program.
+ * <p><b>May import</b> gRPC and the client library, and nothing else of this program.
  */
 @NullMarked
 package dev.coordinator.cli.connection;

@@ -218,7 +218,8 @@ public final class SwitchoverCommand extends PoolOperation {
     }
 
     /**
-     * Dry run of a switchover: its result if it were requested now, derived from reads only.
+     * Dry run of a switchover: its result if it were requested now, derived from reads only. It repeats the
+     * checks of the cluster, because the API has no dry run of a switchover.
      *
      * @param rejectionReason the stable error reason with which it would be rejected; empty if it would be accepted
      * @param sentences what would happen, or why it would be rejected
@@ -252,9 +253,9 @@ public final class SwitchoverCommand extends PoolOperation {
             if (!to.isEmpty() && instance.isEmpty()) {
                 return rejected("UNKNOWN_INSTANCE", pool.getName() + " has no instance " + to + ".", explanation);
             }
-            Optional<String> invalid = to.isEmpty() ? Optional.empty() : unfitReason(instance.orElseThrow());
-            if (invalid.isPresent()) {
-                return rejected("UNFIT_TARGET", to + " " + invalid.get() + ".", explanation);
+            Optional<String> unfit = to.isEmpty() ? Optional.empty() : unfitReason(instance.orElseThrow());
+            if (unfit.isPresent()) {
+                return rejected("UNFIT_TARGET", to + " " + unfit.get() + ".", explanation);
             }
             if (!pool.hasPrimary()) {
                 return rejected("NO_PRIMARY", pool.getName() + " has no primary to hand over from.", explanation);

@@ -27,7 +27,9 @@ final class RunExecution {
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act. */
+    /**
+     * Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act.
+     */
     private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(10);
 
     /** Longer than a change of the leader. */

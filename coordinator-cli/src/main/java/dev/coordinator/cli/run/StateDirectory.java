@@ -30,8 +30,8 @@ import java.util.zip.CRC32;
  * State directory of one instance on this host: three files named after the instance, in a directory for the pool.
  *
  * <p>{@code .lock} is locked by the one {@code coordctl run} of the instance. {@code .program} is locked, shared, by
- * every watchdog and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may close the
- * file. {@code .state} contains the {@link RunHistory} and is replaced as a whole.
+ * every watchdog and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may
+ * close the file. {@code .state} contains the {@link RunHistory} and is replaced as a whole.
  *
  * <p>An earlier run is reported as dead only by a run that has the first lock, has found the second one free, and finds
  * no process of the recorded program.

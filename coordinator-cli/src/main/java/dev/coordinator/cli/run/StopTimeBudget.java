@@ -151,9 +151,5 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
         boolean isTimeToStop(long now) {
             return now >= stopAt;
         }
-
-        boolean isTimeToKill(long now) {
-            return now >= killAt;
-        }
     }
 }

@@ -39,7 +39,9 @@ final class Supervisor implements PrimaryListener {
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted. */
+    /**
+     * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
+     */
     private static final String UNGUARDED = "UNGUARDED";
 
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");

@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Clock that coordctl and its watchdogs share: hundredths of a second of {@code /proc/uptime}, which counts suspensions.
+ * Clock that coordctl and its watchdogs share: hundredths of a second of {@code /proc/uptime}, which counts
+ * suspensions.
  *
  * <p>In some sandboxes the uptime follows the wall clock. If that were set back, a lease would seem to last longer, so
- * this clock never falls behind monotonic time. A watchdog starts with the offset {@link MonotonicUptime#offset}, and corrects its
- * clock in the same way from then on.
+ * this clock never falls behind monotonic time. A watchdog starts with the offset {@link MonotonicUptime#offset}, and
+ * corrects its clock in the same way from then on.
  *
  * <p>The client library's clock can't be used, because a shell script must read the same time.
  */

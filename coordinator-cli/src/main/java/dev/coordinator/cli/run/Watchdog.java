@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Watchdog process: ends the process group of one program at its deadlines, and when coordctl dies.
  *
- * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end of
- * the input means that coordctl has died. While it lives, only the watchdog sends signals to the group, so that no program
- * is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may take
- * seconds.
+ * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end
+ * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the group, so that no
+ * program is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may
+ * take seconds.
  */
 final class Watchdog {
 
@@ -37,8 +37,8 @@ final class Watchdog {
     private static final String WATCHING = "watching";
 
     /**
-     * How many commands in a row may find the watchdog stopped (SIGSTOP) before it is replaced; the first ones wait in its
-     * pipe.
+     * How many commands in a row may find the watchdog stopped (SIGSTOP) before it is replaced; the first ones wait in
+     * its pipe.
      */
     private static final int MAX_STOPPED_IN_A_ROW = 3;
 

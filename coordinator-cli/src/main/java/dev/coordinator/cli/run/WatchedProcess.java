@@ -14,23 +14,23 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Program in its own session and process group, under a watchdog process.
  *
- * <p>It starts as a shell ({@code program.sh}) that waits for a start token in the program's {@link ProcessGroupRecord}, and
- * then becomes the program. The token is written once the watchdog watches; if coordctl dies before, the shell exits. The
- * shell locks the record's file, and the program keeps the lock through the open file.
+ * <p>It starts as a shell ({@code program.sh}) that waits for a start token in the program's {@link
+ * ProcessGroupRecord}, and then becomes the program. The token is written once the watchdog watches; if coordctl dies
+ * before, the shell exits. The shell locks the record's file, and the program keeps the lock through the open file.
  */
 final class WatchedProcess {
 
     /**
-     * Minimum extension of the deadlines that is sent to the watchdog, in hundredths of a second; less is rounding of the
-     * clock.
+     * Minimum extension of the deadlines that is sent to the watchdog, in hundredths of a second; less is rounding of
+     * the clock.
      */
     private static final int MIN_EXTENSION = 10;
 
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Maximum time that a started program may run without a watchdog, in hundredths of a second. If coordctl dies in this
-     * time, nothing ends the program.
+     * Maximum time that a started program may run without a watchdog, in hundredths of a second. If coordctl dies in
+     * this time, nothing ends the program.
      */
     private static final int MAX_UNWATCHED = 1_000;
 
@@ -155,8 +155,8 @@ final class WatchedProcess {
     }
 
     /**
-     * Whether the program has been without a watchdog for too long: ten seconds if it was started, otherwise the duration
-     * of the lease.
+     * Whether the program has been without a watchdog for too long: ten seconds if it was started, otherwise the
+     * duration of the lease.
      */
     synchronized boolean isUnwatched() {
         return !watchdog.isWatching() && uptimeClock.hundredths() >= watchedUntil;

@@ -43,7 +43,7 @@ public final class Formats {
             unit++;
         }
         return unit == 0
-                ? Formats.count(bytes, "byte")
+                ? count(bytes, "byte")
                 : String.format(Locale.ROOT, amount < 100 ? "%.1f %s" : "%.0f %s", amount, UNITS.get(unit));
     }
 

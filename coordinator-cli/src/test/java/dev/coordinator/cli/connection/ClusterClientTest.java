@@ -12,6 +12,7 @@ import dev.coordinator.cli.FakeNode;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;

@@ -26,8 +26,7 @@ class StopTimeBudgetTest {
 
         assertThat(budget.deadlines(5_000, Duration.ofSeconds(4))).isEqualTo(new StopDeadlines(5_000, 5_375));
         assertThat(budget.deadlines(5_000, Duration.ofMillis(100))).isEqualTo(new StopDeadlines(5_000, 5_000));
-        assertThat(budget.deadlines(5_000, Duration.ofMillis(100)).isTimeToKill(5_000))
-                .isTrue();
+        assertThat(budget.deadlines(5_000, Duration.ofMillis(100)).killAt()).isLessThanOrEqualTo(5_000);
     }
 
     @Test

@@ -79,6 +79,25 @@ class ClusterPollerTest {
     }
 
     @Test
+    void whenANodeFailsBetweenTwoPagesAllPagesComeFromAnother() {
+        lead(one);
+        follow(two);
+        pools(two, 2);
+        one.answers(PoolServiceGrpc.getListPoolsMethod(), request -> {
+            refuseQuorum(one);
+            return ListPoolsResponse.newBuilder()
+                    .addPools(Scene.pool("first"))
+                    .setNextPageToken("1")
+                    .build();
+        });
+
+        PoolListing poolListing = clusterPoller.poll(nothing, "").poolListing();
+
+        assertThat(poolListing.pools()).containsExactly(Scene.pool("pool-0"), Scene.pool("pool-1"));
+        assertThat(poolListing.dataSource()).isEqualTo(DataSource.current("n2", Scene.READ));
+    }
+
+    @Test
     void whenTheNodeIsLostAnotherListedNodeIsUsed() {
         lead(one);
         follow(two);

@@ -3,8 +3,8 @@ package dev.coordinator.client.internal;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.UnixEndpoint;
-import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.InsecureChannelCredentials;
@@ -55,7 +55,7 @@ public final class GrpcChannels {
 
     /** Opens a channel for check-ins. Limits on received data are low, because responses are small. */
     public static ManagedChannel openForCheckIns(
-            Endpoint endpoint, ChannelCredentials credentials, Optional<ClientToken> token) {
+            Endpoint endpoint, ChannelCredentials credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
@@ -86,10 +86,10 @@ public final class GrpcChannels {
      * detects a node that disappeared silently within 15 s, the shortest time that gRPC allows.
      *
      * @param credentials for TCP. A Unix domain socket uses none, and the caller must set an NIO event loop for it
-     * @param token sent with each call
+     * @param token adds the token to each call
      */
     public static NettyChannelBuilder builder(
-            Endpoint endpoint, Supplier<ChannelCredentials> credentials, Optional<ClientToken> token) {
+            Endpoint endpoint, Supplier<ChannelCredentials> credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder;
         if (endpoint instanceof TcpEndpoint tcp) {
             builder = tcpBuilder(tcp, credentials.get());
@@ -102,7 +102,7 @@ public final class GrpcChannels {
                 .disableRetry()
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
-                .intercept(token.map(ClientToken::interceptor).stream().toList());
+                .intercept(token.stream().toList());
     }
 
     private static NettyChannelBuilder unixBuilder(UnixEndpoint endpoint) {

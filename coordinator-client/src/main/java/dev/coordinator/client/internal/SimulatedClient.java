@@ -35,8 +35,8 @@ public final class SimulatedClient {
     /**
      * Clock, threads and network of a simulated client.
      *
-     * @param clock in nanoseconds since any moment; throws {@link java.io.UncheckedIOException} if the client must not rely
-     *     on a lease any more
+     * @param clock in nanoseconds since any moment; throws {@link java.io.UncheckedIOException} if the client must not
+     *     rely on a lease any more
      * @param callbacks calls the application's listeners
      * @param taskThreads creates the threads that run tasks of the primary
      * @param seed of the random numbers that spread the requests of many clients

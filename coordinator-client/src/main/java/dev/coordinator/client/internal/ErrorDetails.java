@@ -1,4 +1,4 @@
-package dev.coordinator.cli.connection;
+package dev.coordinator.client.internal;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param reason stable, such as {@code NO_LEADER}; empty if there is none
  * @param metadata the objects involved
  * @param violations each violated rule with its field
- * @param retryAfter how long to wait before a retry, if the cluster says so
+ * @param retryAfter how long to wait before a retry, if the cluster says so; at most an hour
  */
 public record ErrorDetails(
         String reason, Map<String, String> metadata, List<ViolatedRule> violations, Optional<Duration> retryAfter) {
@@ -35,13 +35,17 @@ public record ErrorDetails(
     /** Reads the details of a failed call. Unknown or unreadable details are ignored. */
     public static ErrorDetails of(Throwable failure) {
         Status status = StatusProto.fromThrowable(failure);
+        return of(status == null ? Status.getDefaultInstance() : status);
+    }
+
+    public static ErrorDetails of(Status status) {
         String reason = "";
         Map<String, String> metadata = new HashMap<>();
         List<ViolatedRule> violations = new ArrayList<>();
         Optional<Duration> retryAfter = Optional.empty();
-        for (Any detail : status == null ? List.<Any>of() : status.getDetailsList()) {
+        for (Any detail : status.getDetailsList()) {
             try {
-                if (detail.is(ErrorInfo.class)) {
+                if (detail.is(ErrorInfo.class) && reason.isEmpty()) {
                     ErrorInfo info = detail.unpack(ErrorInfo.class);
                     reason = info.getReason();
                     metadata.putAll(info.getMetadataMap());
@@ -50,15 +54,19 @@ public record ErrorDetails(
                             detail.unpack(BadRequest.class).getFieldViolationsList()) {
                         violations.add(new ViolatedRule(violation.getField(), violation.getDescription()));
                     }
-                } else if (detail.is(RetryInfo.class)) {
-                    com.google.protobuf.Duration delay =
-                            detail.unpack(RetryInfo.class).getRetryDelay();
-                    retryAfter = Optional.of(Duration.ofSeconds(delay.getSeconds(), delay.getNanos()));
+                } else if (detail.is(RetryInfo.class) && retryAfter.isEmpty()) {
+                    retryAfter =
+                            Optional.of(bounded(detail.unpack(RetryInfo.class).getRetryDelay()));
                 }
             } catch (InvalidProtocolBufferException unreadable) {
                 // Ignored: the code and the description are still known.
             }
         }
         return new ErrorDetails(reason, metadata, violations, retryAfter);
+    }
+
+    private static Duration bounded(com.google.protobuf.Duration delay) {
+        boolean valid = delay.getSeconds() >= 0 && delay.getNanos() >= 0;
+        return valid ? Duration.ofSeconds(Math.min(delay.getSeconds(), 3600), delay.getNanos()) : Duration.ZERO;
     }
 }
