@@ -163,7 +163,7 @@ class NodesStoryIT {
                                 nodes.api(node),
                                 "--raft",
                                 nodes.raft(node)),
-                        said -> !said.err().contains("NOT_REACHED"));
+                        NodesStoryIT::isFinal);
 
         assertThat(replaced.status()).as(replaced.toString()).isZero();
         nodes.kill(old);
@@ -266,5 +266,10 @@ class NodesStoryIT {
         return leading.getAsJsonObject("status").getAsJsonArray("nodes").asList().stream()
                 .map(node -> node.getAsJsonObject().get("nodeId").getAsString())
                 .toList();
+    }
+
+    /** A new node may need longer to start than a command waits for it. Then the operator repeats the command. */
+    private static boolean isFinal(Result result) {
+        return result.status() == 0 || !result.err().contains("can't reach the node yet");
     }
 }

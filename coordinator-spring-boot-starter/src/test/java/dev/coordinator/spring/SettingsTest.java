@@ -73,7 +73,7 @@ final class SettingsTest {
                     coordinator.stop-timeout=2h        | coordinator.stop-timeout is wrong: closeTimeout must be from
                     coordinator.tls.ca=missing.crt     | coordinator.tls is wrong: missing.crt
                     coordinator.tls.certificate=a      | Only one of coordinator.tls.certificate and coordinator.tls.key
-                    coordinator.token-file=missing.txt | coordinator.token-file is wrong: the token in missing.txt can't be
+                    coordinator.token-file=missing.txt | coordinator.token-file is wrong: missing.txt: no such file
                     spring.application.name=           | neither coordinator.pool nor spring.application.name is set
                     """)
     void wrongSettingIsNamedAtTheStart(String setting, String problem) {
