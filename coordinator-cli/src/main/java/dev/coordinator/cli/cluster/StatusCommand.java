@@ -45,7 +45,7 @@ public final class StatusCommand extends CliCommand {
         if (quorum.responding() == 0 && !context.json()) {
             return reportNoStatus(context, clusterStatus.failures()).code();
         }
-        context.printResult(ClusterStatus.json(quorum, nodes), () -> {
+        context.printResult(() -> ClusterStatus.json(quorum, nodes), () -> {
             context.printWrapped(quorum.summary());
             context.print(table.apply(clusterStatus, quorum));
         });

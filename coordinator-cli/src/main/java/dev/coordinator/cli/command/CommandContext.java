@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Context of one command run: its options, its connection to the cluster and its output. */
 public final class CommandContext {
@@ -272,8 +273,13 @@ public final class CommandContext {
 
     /** As above, with any text. */
     public void printResult(MessageOrBuilder result, Runnable printText) {
+        printResult(() -> result, printText);
+    }
+
+    /** As above, for JSON that coordctl builds itself: that loads hundreds of classes, which text doesn't need. */
+    public void printResult(Supplier<MessageOrBuilder> result, Runnable printText) {
         if (json()) {
-            print(MessageJson.pretty(result));
+            print(MessageJson.pretty(result.get()));
         } else {
             printText.run();
         }
@@ -291,9 +297,9 @@ public final class CommandContext {
     }
 
     /** Prints one of several results, as one line of JSON or as text. Returns false if the output is closed. */
-    public boolean printEvent(MessageOrBuilder event, Runnable printText) {
+    public boolean printEvent(Supplier<MessageOrBuilder> event, Runnable printText) {
         if (json()) {
-            print(MessageJson.line(event));
+            print(MessageJson.line(event.get()));
         } else {
             printText.run();
         }

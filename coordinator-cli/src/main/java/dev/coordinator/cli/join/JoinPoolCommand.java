@@ -76,7 +76,7 @@ public final class JoinPoolCommand extends CliCommand {
     private boolean print(Member member, MembershipEvent event) {
         ZonedDateTime now = ZonedDateTime.now(context.zone());
         return context.printEvent(
-                event.json(member, now.toInstant()),
+                () -> event.json(member, now.toInstant()),
                 () -> context.print(String.join("\n", event.lines(now, context.layout()))));
     }
 

@@ -87,7 +87,7 @@ public final class FailoverCommand extends PoolOperation {
                         .setComment(requester.comment())
                         .build());
         Outlook outlook = response.getOutlook();
-        context.printEvent(response, () -> {
+        context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(outlook));
             if (!outlook.getPrimary().isEmpty()) {
                 context.printWrapped("Its lease is no longer renewed, and ends in "

@@ -149,7 +149,7 @@ final class PrimaryMove {
     }
 
     private boolean print(WatchResponse message) {
-        return context.printEvent(message, () -> {
+        return context.printEvent(() -> message, () -> {
             if (message.hasResync()) {
                 context.printWrapped("Some changes were missed. The current state follows.");
             } else {

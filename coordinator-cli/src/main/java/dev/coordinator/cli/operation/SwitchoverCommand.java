@@ -102,7 +102,7 @@ public final class SwitchoverCommand extends PoolOperation {
 
     private ExitStatus dryRun(ClusterClient cluster) {
         SwitchoverDryRun switchoverDryRun = SwitchoverDryRun.of(cluster, pool, move.to());
-        context.printResult(json(switchoverDryRun), () -> print(switchoverDryRun));
+        context.printResult(() -> json(switchoverDryRun), () -> print(switchoverDryRun));
         return switchoverDryRun.exitStatus();
     }
 
@@ -143,7 +143,7 @@ public final class SwitchoverCommand extends PoolOperation {
                         .setRequestedBy(requester.requestedBy(context))
                         .setComment(requester.comment())
                         .build());
-        context.printEvent(response, () -> {
+        context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
             context.printWrapped("If " + response.getOutlook().getPrimary() + " doesn't stop within "
                     + HumanDuration.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");

@@ -63,7 +63,7 @@ public final class WatchCommand extends CliCommand {
             ResumableWatch watch = new ResumableWatch(cluster, request(), retryFor, cancellation, this::note);
             context.onInterrupt(cancellation::cancel);
             try {
-                watch.run(message -> context.printEvent(message, () -> context.print(line.of(message))));
+                watch.run(message -> context.printEvent(() -> message, () -> context.print(line.of(message))));
             } finally {
                 noteCursor(watch.cursor());
             }
