@@ -1,16 +1,21 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.EventLoop;
+import io.grpc.ManagedChannel;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Manager of the connection to the cluster: uses one node at a time, and fails over to the next.
@@ -22,8 +27,11 @@ import java.util.concurrent.Future;
  * every second round of attempts while streams get no response or are aborted: something between may block streams, or
  * the cluster had no leader. Streams are then retried, soon at first and later after each failure. Used on the event
  * loop only.
+ *
+ * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
+ * time limit, don't use it.
  */
-final class ConnectionManager implements Connection.Listener {
+final class ConnectionManager implements CheckInConnection.ConnectionListener {
 
     private static final Duration FIRST_STREAM_RETRY = Duration.ofSeconds(5);
     private static final Duration MAX_STREAM_RETRY = Duration.ofMinutes(5);
@@ -31,14 +39,14 @@ final class ConnectionManager implements Connection.Listener {
     private static final BackgroundLog LOG = new BackgroundLog(ConnectionManager.class);
 
     private final List<Endpoint> endpoints;
-    private final GrpcChannelFactory grpcChannelFactory;
+    private final Function<Endpoint, ManagedChannel> channelFactory;
     private final EventLoop eventLoop;
-    private final Listener listener;
+    private final MembershipCallbacks listener;
     private final Set<Endpoint> streamsUnsupported = new HashSet<>();
     private final Set<String> loggedTlsErrors = new HashSet<>();
     private final OutageLog outages;
-    private Optional<Connection> current = Optional.empty();
-    private Optional<Connection> previous = Optional.empty();
+    private Optional<CheckInConnection> current = Optional.empty();
+    private Optional<CheckInConnection> previous = Optional.empty();
     private int position;
     private int failedAttempts;
     private Duration streamRetry = FIRST_STREAM_RETRY;
@@ -50,20 +58,20 @@ final class ConnectionManager implements Connection.Listener {
     ConnectionManager(
             List<Endpoint> endpoints,
             Random random,
-            GrpcChannelFactory grpcChannelFactory,
+            Function<Endpoint, ManagedChannel> channelFactory,
             EventLoop eventLoop,
-            Listener listener) {
+            MembershipCallbacks listener) {
         List<Endpoint> shuffled = new ArrayList<>(endpoints);
         Collections.shuffle(shuffled, random);
         this.endpoints = List.copyOf(shuffled);
         this.outages = new OutageLog(this.endpoints);
-        this.grpcChannelFactory = grpcChannelFactory;
+        this.channelFactory = channelFactory;
         this.eventLoop = eventLoop;
         this.listener = listener;
     }
 
     /** Listener for events that concern memberships, called on the event loop. */
-    interface Listener {
+    interface MembershipCallbacks {
 
         void nudgeReceived(String pool, String instanceId);
 
@@ -71,8 +79,8 @@ final class ConnectionManager implements Connection.Listener {
         void connectionReplaced();
     }
 
-    Connection current() {
-        Connection connection = current.orElseGet(this::open);
+    CheckInConnection current() {
+        CheckInConnection connection = current.orElseGet(this::open);
         current = Optional.of(connection);
         return connection;
     }
@@ -82,7 +90,7 @@ final class ConnectionManager implements Connection.Listener {
      *
      * @param silent whether there was no response
      */
-    void reportUnresponsive(Connection connection, boolean silent) {
+    void reportUnresponsive(CheckInConnection connection, boolean silent) {
         if (isCurrent(connection)) {
             if (silent && !currentHasResponded) {
                 outages.noResponse(endpoint(), "no response in time");
@@ -92,7 +100,6 @@ final class ConnectionManager implements Connection.Listener {
         }
     }
 
-    /** A check-in has succeeded. */
     void checkInSucceeded() {
         outages.checkInSucceeded(endpoint());
     }
@@ -104,13 +111,13 @@ final class ConnectionManager implements Connection.Listener {
 
     void close() {
         closed = true;
-        current.ifPresent(Connection::close);
+        current.ifPresent(CheckInConnection::close);
         closePrevious();
         current = Optional.empty();
     }
 
     @Override
-    public void responseReceived(Connection connection) {
+    public void responseReceived(CheckInConnection connection) {
         outages.responseReceived();
         if (isCurrent(connection)) {
             currentHasResponded = true;
@@ -122,11 +129,12 @@ final class ConnectionManager implements Connection.Listener {
     }
 
     @Override
-    public void connectionFailed(Connection connection, Connection.FailureKind failureKind, String reason) {
+    public void connectionFailed(
+            CheckInConnection connection, CheckInConnection.FailureKind failureKind, String reason) {
         if (!isCurrent(connection)) {
             return;
         }
-        if (failureKind != Connection.FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
+        if (failureKind != CheckInConnection.FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
             outages.noResponse(endpoint(), reason);
         }
         switch (failureKind) {
@@ -142,8 +150,8 @@ final class ConnectionManager implements Connection.Listener {
 
     /** Logs a TLS failure. Only an operator can fix it, so each kind is logged once until a response arrives. */
     @Override
-    public void tlsFailed(String trouble) {
-        String problem = endpoint() + ": " + trouble;
+    public void tlsFailed(String reason) {
+        String problem = endpoint() + ": " + reason;
         if (loggedTlsErrors.add(problem)) {
             LOG.log(Level.WARNING, "no connection to coordinator={0}", problem);
         }
@@ -154,7 +162,7 @@ final class ConnectionManager implements Connection.Listener {
         listener.nudgeReceived(pool, instanceId);
     }
 
-    private boolean isCurrent(Connection connection) {
+    private boolean isCurrent(CheckInConnection connection) {
         return current.filter(connection::equals).isPresent();
     }
 
@@ -168,11 +176,11 @@ final class ConnectionManager implements Connection.Listener {
     }
 
     private void closePrevious() {
-        previous.ifPresent(Connection::close);
+        previous.ifPresent(CheckInConnection::close);
         previous = Optional.empty();
     }
 
-    private Connection open() {
+    private CheckInConnection open() {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
@@ -183,11 +191,11 @@ final class ConnectionManager implements Connection.Listener {
         boolean silentRound = failedAttempts / endpoints.size() % 2 == 1;
         return silentRound
                 ? openUnary(streamRetry)
-                : new StreamConnection(grpcChannelFactory.open(endpoint()), eventLoop, this);
+                : new StreamConnection(channelFactory.apply(endpoint()), eventLoop, this);
     }
 
-    private Connection openUnary(Duration untilStreams) {
-        Connection connection = new UnaryConnection(grpcChannelFactory.open(endpoint()), eventLoop, this);
+    private CheckInConnection openUnary(Duration untilStreams) {
+        CheckInConnection connection = new UnaryConnection(channelFactory.apply(endpoint()), eventLoop, this);
         Future<?> unused = eventLoop.schedule(untilStreams, () -> {
             streamsUnsupported.clear();
             if (isCurrent(connection)) {
@@ -211,5 +219,78 @@ final class ConnectionManager implements Connection.Listener {
 
     private Endpoint endpoint() {
         return endpoints.get(Math.floorMod(position, endpoints.size()));
+    }
+
+    /**
+     * Log of outages that affect all memberships of a client. Logs one warning for each kind of failure until a
+     * check-in succeeds. What ends within one round through the endpoints, such as the restart of one node, isn't
+     * logged. Used on the event loop only.
+     */
+    static final class OutageLog {
+
+        /** More responses in a row that a check-in can't be served than a change of the leader causes. */
+        private static final int MAX_POSTPONED = 5;
+
+        private static final BackgroundLog LOG = new BackgroundLog(OutageLog.class);
+
+        private final List<Endpoint> endpoints;
+        private final Map<Endpoint, String> unresponsive = new LinkedHashMap<>();
+        private final Set<String> logged = new HashSet<>();
+        private int postponed;
+
+        OutageLog(List<Endpoint> endpoints) {
+            this.endpoints = endpoints;
+        }
+
+        void noResponse(Endpoint endpoint, String reason) {
+            unresponsive.put(endpoint, reason);
+            if (unresponsive.size() == endpoints.size() && logged.addAll(withoutNumbers(unresponsive))) {
+                LOG.log(
+                        Level.WARNING,
+                        "no coordinator responds, so no instance of this client can become or stay primary: {0}. Check"
+                                + " that the nodes are running, their addresses (the default gRPC port is {1}), and whether"
+                                + " they use TLS",
+                        unresponsive.entrySet().stream()
+                                .map(each -> each.getKey() + ": " + each.getValue())
+                                .collect(Collectors.joining("; ")),
+                        Integer.toString(Endpoint.DEFAULT_PORT));
+            }
+        }
+
+        /** A coordinator can't serve a check-in at the moment. */
+        void checkInPostponed(Endpoint endpoint, String reason) {
+            if (++postponed >= MAX_POSTPONED && logged.add(withoutNumbers(reason))) {
+                LOG.log(
+                        Level.WARNING,
+                        "check-ins are not served, so no instance of this client can become or stay primary: {0}: {1}."
+                                + " Run `coordctl doctor` to find the cause",
+                        endpoint,
+                        reason);
+            }
+        }
+
+        /** A coordinator responded, even if with an error. */
+        void responseReceived() {
+            unresponsive.clear();
+        }
+
+        void checkInSucceeded(Endpoint endpoint) {
+            postponed = 0;
+            if (!logged.isEmpty()) {
+                logged.clear();
+                LOG.log(Level.INFO, "check-ins succeed again, served by coordinator={0}", endpoint);
+            }
+        }
+
+        private static Set<String> withoutNumbers(Map<Endpoint, String> reasons) {
+            return reasons.entrySet().stream()
+                    .map(each -> each.getKey() + withoutNumbers(each.getValue()))
+                    .collect(Collectors.toSet());
+        }
+
+        /** Removes the numbers of a message: another time or size doesn't make it another kind of failure. */
+        static String withoutNumbers(String reason) {
+            return reason.replaceAll("[0-9]+", "0");
+        }
     }
 }

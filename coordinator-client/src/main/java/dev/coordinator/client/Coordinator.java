@@ -1,17 +1,25 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Connection to a Coordinator cluster. One connection serves all memberships of a process, up to 10000.
@@ -39,7 +47,7 @@ public final class Coordinator implements AutoCloseable {
         public void onStandby(StandbyReason reason) {}
     };
 
-    private final Map<String, DefaultMembership> defaultMemberships = new ConcurrentHashMap<>();
+    private final Map<String, DefaultMembership> memberships = new ConcurrentHashMap<>();
     private final EventLoop eventLoop;
     private final ConnectionManager connectionManager;
     private final ExecutorService callbackThreads = newCallbackThreads();
@@ -48,7 +56,7 @@ public final class Coordinator implements AutoCloseable {
 
     Coordinator(CoordinatorBuilder settings, EventLoop eventLoop, Random random) {
         this.eventLoop = eventLoop;
-        this.connectionManager = settings.connectionManager(eventLoop, random, new ConnectionListener());
+        this.connectionManager = settings.connectionManager(eventLoop, random, new MembershipDispatcher());
         Executor callbacks = settings.callbacks().orElse(callbackThreads);
         this.clientContext = new DefaultMembership.ClientContext(
                 settings.clock(),
@@ -133,19 +141,19 @@ public final class Coordinator implements AutoCloseable {
     public Membership join(Member member, Incarnation run, PrimaryListener listener) {
         InstanceRun instanceRun = new InstanceRun(member.pool(), member.instanceId(), run.number());
         ReportedState reportedState = new ReportedState(member, Optional.empty());
-        DefaultMembership defaultMembership =
+        DefaultMembership membership =
                 new DefaultMembership(instanceRun, run.supersedes(), reportedState, listener, clientContext);
-        synchronized (defaultMemberships) {
-            if (closed || defaultMemberships.size() == MAX_MEMBERSHIPS) {
+        synchronized (memberships) {
+            if (closed || memberships.size() == MAX_MEMBERSHIPS) {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            if (defaultMemberships.putIfAbsent(key(member.pool(), member.instanceId()), defaultMembership) != null) {
+            if (memberships.putIfAbsent(key(member.pool(), member.instanceId()), membership) != null) {
                 throw new IllegalArgumentException("this client has already joined as " + instanceRun);
             }
         }
-        defaultMembership.start();
-        return defaultMembership;
+        membership.start();
+        return membership;
     }
 
     /**
@@ -154,10 +162,10 @@ public final class Coordinator implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (defaultMemberships) {
+        synchronized (memberships) {
             closed = true;
         }
-        List<DefaultMembership> open = List.copyOf(defaultMemberships.values());
+        List<DefaultMembership> open = List.copyOf(memberships.values());
         open.forEach(DefaultMembership::beginLeave);
         boolean fromInside = open.stream().anyMatch(DefaultMembership::isCallbackThread);
         if (fromInside) {
@@ -176,12 +184,9 @@ public final class Coordinator implements AutoCloseable {
         callbackThreads.shutdown();
     }
 
-    private void forget(DefaultMembership defaultMembership) {
-        defaultMemberships.remove(
-                key(
-                        defaultMembership.identity().pool(),
-                        defaultMembership.identity().instanceId()),
-                defaultMembership);
+    private void forget(DefaultMembership membership) {
+        memberships.remove(
+                key(membership.instanceRun().pool(), membership.instanceRun().instanceId()), membership);
     }
 
     /** Names contain no spaces, so the key is unambiguous. */
@@ -197,22 +202,72 @@ public final class Coordinator implements AutoCloseable {
         });
     }
 
-    private final class ConnectionListener implements ConnectionManager.Listener {
+    private final class MembershipDispatcher implements ConnectionManager.MembershipCallbacks {
 
         @Override
         public void nudgeReceived(String pool, String instanceId) {
-            DefaultMembership defaultMembership = defaultMemberships.get(key(pool, instanceId));
-            if (defaultMembership != null) {
-                defaultMembership.handleNudge();
+            DefaultMembership membership = memberships.get(key(pool, instanceId));
+            if (membership != null) {
+                membership.handleNudge();
             }
         }
 
         @Override
         public void connectionReplaced() {
             // Queued, not called directly: a membership may be in the middle of sending a request.
-            defaultMemberships
-                    .values()
-                    .forEach(defaultMembership -> eventLoop.execute(defaultMembership::handleReconnect));
+            memberships.values().forEach(membership -> eventLoop.execute(membership::handleReconnect));
+        }
+    }
+
+    /** Event loop of a real client, which has its own thread. */
+    static final class ClientEventLoop implements EventLoop {
+
+        private static final BackgroundLog LOG = new BackgroundLog(ClientEventLoop.class);
+
+        private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, job -> {
+            Thread thread = new Thread(job, "coordinator-client");
+            thread.setDaemon(true);
+            return thread;
+        });
+
+        ClientEventLoop() {
+            executor.setRemoveOnCancelPolicy(true);
+            executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        }
+
+        @Override
+        public void execute(Runnable job) {
+            try {
+                executor.execute(logFailures(job));
+            } catch (RejectedExecutionException e) {
+                LOG.log(Level.DEBUG, "the client is closed, a task was dropped");
+            }
+        }
+
+        @Override
+        public Future<?> schedule(Duration delay, Runnable job) {
+            return executor.schedule(logFailures(job), delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void shutdown() {
+            executor.shutdown();
+        }
+
+        @Override
+        public void await(CompletableFuture<?> completed, Duration timeout)
+                throws InterruptedException, ExecutionException, TimeoutException {
+            completed.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        private static Runnable logFailures(Runnable job) {
+            return () -> {
+                try {
+                    job.run();
+                } catch (RuntimeException | Error e) {
+                    LOG.log(Level.ERROR, "unexpected error", e);
+                }
+            };
         }
     }
 }

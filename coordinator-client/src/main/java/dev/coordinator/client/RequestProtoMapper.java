@@ -1,9 +1,12 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.MembershipRequest.InstanceRun;
+import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
+import java.util.OptionalLong;
 
 /** Mapper from requests of a membership to messages of the public API. */
 final class RequestProtoMapper {
@@ -16,20 +19,22 @@ final class RequestProtoMapper {
      */
     static SessionRequest request(long id, InstanceRun instanceRun, MembershipRequest message) {
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
-        if (message instanceof MembershipRequest.Leave leave) {
+        if (message instanceof MembershipRequest.LeaveMessage leave) {
             return request.setLeave(leave(instanceRun, leave)).build();
         }
-        MembershipRequest.CheckIn checkIn = (MembershipRequest.CheckIn) message;
-        boolean brief = checkIn.handle() != 0
+        if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
+            throw new IllegalArgumentException("unknown request " + message);
+        }
+        boolean isRenewal = checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
-        return brief
+        return isRenewal
                 ? request.setRenewal(renewal(checkIn)).build()
                 : request.setCheckIn(checkIn(instanceRun, checkIn)).build();
     }
 
-    static CheckInRequest checkIn(InstanceRun instanceRun, MembershipRequest.CheckIn checkIn) {
+    static CheckInRequest checkIn(InstanceRun instanceRun, MembershipRequest.CheckInMessage checkIn) {
         ReportedState reportedState = checkIn.reportedState();
         Member member = reportedState.member();
         CheckInRequest.Builder request = CheckInRequest.newBuilder()
@@ -44,18 +49,13 @@ final class RequestProtoMapper {
                 .setPriority(member.priority())
                 .setAddress(member.address())
                 .putAllLabels(member.labels())
-                .setFencingAudience(reportedState.audience());
-        if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
-            request.setHoldingEpoch(holding.epoch().number());
-        } else if (checkIn.leaseReport() instanceof LeaseReport.Released released) {
-            request.setHoldingEpoch(released.epoch().number()).setRelease(true);
-        } else if (checkIn.leaseReport() instanceof LeaseReport.None) {
-            request.setHoldingEpoch(0);
-        }
+                .setFencingAudience(reportedState.audience())
+                .setRelease(checkIn.leaseReport() instanceof LeaseReport.Released);
+        holdingEpoch(checkIn.leaseReport()).ifPresent(request::setHoldingEpoch);
         return request.build();
     }
 
-    static LeaveRequest leave(InstanceRun instanceRun, MembershipRequest.Leave leave) {
+    static LeaveRequest leave(InstanceRun instanceRun, MembershipRequest.LeaveMessage leave) {
         return LeaveRequest.newBuilder()
                 .setPool(instanceRun.pool())
                 .setInstanceId(instanceRun.instanceId())
@@ -64,16 +64,25 @@ final class RequestProtoMapper {
                 .build();
     }
 
-    private static Renewal renewal(MembershipRequest.CheckIn checkIn) {
+    private static Renewal renewal(MembershipRequest.CheckInMessage checkIn) {
         Renewal.Builder renewal = Renewal.newBuilder()
                 .setHandle(checkIn.handle())
                 .setSeq(checkIn.seq())
                 .setFencingAudience(checkIn.reportedState().audience());
-        if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
-            renewal.setHoldingEpoch(holding.epoch().number());
-        } else if (checkIn.leaseReport() instanceof LeaseReport.None) {
-            renewal.setHoldingEpoch(0);
-        }
+        holdingEpoch(checkIn.leaseReport()).ifPresent(renewal::setHoldingEpoch);
         return renewal.build();
+    }
+
+    private static OptionalLong holdingEpoch(LeaseReport report) {
+        if (report instanceof LeaseReport.Holding holding) {
+            return OptionalLong.of(holding.epoch().number());
+        } else if (report instanceof LeaseReport.Released released) {
+            return OptionalLong.of(released.epoch().number());
+        } else if (report instanceof LeaseReport.NotHolding) {
+            return OptionalLong.of(0);
+        } else if (report instanceof LeaseReport.NotReported) {
+            return OptionalLong.empty();
+        }
+        throw new IllegalArgumentException("unknown report " + report);
     }
 }

@@ -31,28 +31,26 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
         return !host.isEmpty()
                 && host.charAt(0) != '.'
                 && !host.contains("..")
-                && host.chars().allMatch(c -> isLetterOrDigit(c) || c == '-' || c == '_' || c == '.');
+                && host.chars().allMatch(TcpEndpoint::isNameCharacter);
     }
 
     /** Whether it is an IPv6 address, with or without a zone: {@code fe80::1%eth0}. */
     private static boolean isIpv6(String host) {
         int zone = host.indexOf('%');
         String address = zone < 0 ? host : host.substring(0, zone);
-        boolean hasSoundZone = zone < 0
+        boolean hasValidZone = zone < 0
                 || (zone + 1 < host.length()
-                        && host.substring(zone + 1)
-                                .chars()
-                                .allMatch(c -> isLetterOrDigit(c) || c == '-' || c == '_' || c == '.'));
+                        && host.substring(zone + 1).chars().allMatch(TcpEndpoint::isNameCharacter));
         try {
             URI unused = new URI(null, null, address, 1, null, null, null);
-            return hasSoundZone && address.charAt(0) != '[';
+            return hasValidZone && address.charAt(0) != '[';
         } catch (URISyntaxException e) {
             return false;
         }
     }
 
-    private static boolean isLetterOrDigit(int c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    private static boolean isNameCharacter(int c) {
+        return (c < 128 && Character.isLetterOrDigit(c)) || c == '-' || c == '_' || c == '.';
     }
 
     static TcpEndpoint parse(String text) {
@@ -74,18 +72,18 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
     }
 
     private static TcpEndpoint parseUrl(String text, String scheme, String rest) {
-        String place = rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest;
-        if (place.indexOf('/') >= 0 || place.indexOf('?') >= 0) {
+        String hostAndPort = rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest;
+        if (hostAndPort.indexOf('/') >= 0 || hostAndPort.indexOf('?') >= 0) {
             throw new IllegalArgumentException("'" + text + "': an endpoint has no path; write host:port");
         }
         if (scheme.equalsIgnoreCase("https")) {
-            throw new IllegalArgumentException(
-                    "'" + text + "': write " + place + "; TLS has its own setting and is not part of the endpoint");
+            throw new IllegalArgumentException("'" + text + "': write " + hostAndPort
+                    + "; TLS has its own setting and is not part of the endpoint");
         }
         if (!scheme.equalsIgnoreCase("http")) {
-            throw new IllegalArgumentException("'" + text + "': write " + place);
+            throw new IllegalArgumentException("'" + text + "': write " + hostAndPort);
         }
-        return parse(place);
+        return parse(hostAndPort);
     }
 
     private static TcpEndpoint parseBracketed(String text) {

@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.Role;
@@ -159,8 +161,8 @@ final class Scenario {
         return sent.get(sent.size() - 1);
     }
 
-    MembershipRequest.CheckIn lastCheckIn() {
-        return (MembershipRequest.CheckIn) last();
+    MembershipRequest.CheckInMessage lastCheckIn() {
+        return (MembershipRequest.CheckInMessage) last();
     }
 
     private LeaseTime now() {

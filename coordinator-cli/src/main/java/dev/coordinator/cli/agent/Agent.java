@@ -2,14 +2,11 @@ package dev.coordinator.cli.agent;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.rpc.Status;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
-import dev.coordinator.cli.agent.CallRouter.CallProxy;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.net.EventLoops;
-import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -34,31 +31,32 @@ final class Agent implements AutoCloseable {
     private final LocalSessions sessions;
     private final AgentListeners listeners;
 
-    private Agent(
-            EventLoops loops,
-            EventLoop loop,
-            UpstreamConnection upstreamConnection,
-            SharedSession session,
-            LocalSessions sessions,
-            AgentListeners listeners) {
+    private Agent(EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+            throws IOException {
         this.loops = loops;
-        this.loop = loop;
-        this.upstreamConnection = upstreamConnection;
-        this.session = session;
-        this.sessions = sessions;
-        this.listeners = listeners;
+        loop = loops.group().next();
+        upstreamConnection = new UpstreamConnection(upstream, loop, reporter);
+        sessions = new LocalSessions(loop);
+        session = new SharedSession(upstreamConnection, loop, sessions);
+        AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
+        listeners = AgentListeners.open(
+                addresses,
+                loops,
+                new CallRouter(lease, upstreamConnection),
+                new PoolWatches(upstreamConnection, loop).longPolls(),
+                healthRoutes(upstreamConnection));
     }
 
     /**
      * Configuration of the connection to the cluster.
      *
-     * @param dialer opens a channel without a token
+     * @param channelFactory opens a channel without a token
      * @param token of the agent itself
      * @param timeout for one round of all endpoints
      */
-    record Upstream(
+    record UpstreamConfig(
             List<Endpoint> endpoints,
-            Function<Endpoint, ManagedChannel> dialer,
+            Function<Endpoint, ManagedChannel> channelFactory,
             Optional<ClientToken> token,
             Duration timeout) {}
 
@@ -68,23 +66,11 @@ final class Agent implements AutoCloseable {
      * @param reporter receives a message when the connection to the cluster changes
      * @throws IOException when a listener can't be opened; the message says which and why
      */
-    static Agent start(Upstream upstream, ListenAddresses addresses, Consumer<String> reporter) throws IOException {
+    static Agent start(UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+            throws IOException {
         EventLoops loops = EventLoops.start("api");
-        EventLoop loop = loops.group().next();
-        UpstreamConnection upstreamConnection =
-                new UpstreamConnection(upstream.endpoints(), upstream.dialer(), loop, upstream.timeout(), reporter);
-        LocalSessions sessions = new LocalSessions(loop);
-        SharedSession session = new SharedSession(upstreamConnection, upstream.token(), loop, sessions);
-        AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
-        PoolWatches news = new PoolWatches(upstreamConnection, upstream.token(), loop);
         try {
-            AgentListeners listeners = AgentListeners.open(
-                    addresses,
-                    loops,
-                    new CallRouter(lease, new CallProxy(upstreamConnection, upstream.token())),
-                    news.waiters(),
-                    healthRoutes(upstreamConnection));
-            return new Agent(loops, loop, upstreamConnection, session, sessions, listeners);
+            return new Agent(loops, upstream, addresses, reporter);
         } catch (IOException | RuntimeException e) {
             loops.stop(STOP_MILLIS);
             throw e;
@@ -94,29 +80,21 @@ final class Agent implements AutoCloseable {
     /** Health routes, the same as those of a node: /livez for restarts, /readyz for load balancing. */
     private static List<LocalRoute> healthRoutes(UpstreamConnection upstreamConnection) {
         return List.of(
-                new LocalRoute("/livez", (accept, taker) -> taker.accept(healthPage("live", List.of()))),
+                new LocalRoute("/livez", (accept, responder) -> responder.accept(healthPage("live", List.of()))),
                 new LocalRoute(
                         "/readyz",
-                        (accept, taker) -> upstreamConnection.connect(new UpstreamConnection.ConnectionCallback() {
-                            @Override
-                            public void onConnected(Channel channel) {
-                                taker.accept(healthPage("ready", List.of()));
-                            }
-
-                            @Override
-                            public void onUnavailable(Status why) {
-                                taker.accept(healthPage("ready", List.of(why.getMessage())));
-                            }
-                        })));
+                        (accept, responder) -> upstreamConnection.connect(
+                                channel -> responder.accept(healthPage("ready", List.of())),
+                                why -> responder.accept(healthPage("ready", List.of(why.getMessage()))))));
     }
 
-    private static LocalRoute.Page healthPage(String word, List<String> troubles) {
+    private static LocalRoute.Page healthPage(String field, List<String> problems) {
         JsonArray reasons = new JsonArray();
-        troubles.forEach(reasons::add);
+        problems.forEach(reasons::add);
         JsonObject body = new JsonObject();
-        body.addProperty(word, troubles.isEmpty());
+        body.addProperty(field, problems.isEmpty());
         body.add("reasons", reasons);
-        return new LocalRoute.Page(troubles.isEmpty() ? 200 : 503, "application/json", body + "\n");
+        return new LocalRoute.Page(problems.isEmpty() ? 200 : 503, "application/json", body + "\n");
     }
 
     OptionalInt grpcPort() {

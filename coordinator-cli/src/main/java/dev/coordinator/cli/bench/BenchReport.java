@@ -6,15 +6,14 @@ import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;
 import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.ByteFormat;
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetMetricsRequest;
@@ -24,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -58,26 +59,26 @@ record BenchReport(
         return Math.max(1, duration.toNanos()) / 1e9;
     }
 
-    List<String> lines(Screen screen) {
-        List<String> lines = new ArrayList<>(screen.lines(what + "."));
-        lines.addAll(screen.lines(String.format(
+    List<String> lines(TextLayout layout) {
+        List<String> lines = new ArrayList<>(layout.lines(what + "."));
+        lines.addAll(layout.lines(String.format(
                 Locale.ROOT,
                 "%.0f %ss/s: %s in %s, %s.",
                 perSecond(),
                 noun,
-                Words.count(latencyRecorder.responses(), noun),
+                Formats.count(latencyRecorder.responses(), noun),
                 HumanDuration.rough(time.toMillis()),
                 latencyRecorder.failed() == 0 ? "none failed" : latencyRecorder.failed() + " failed")));
         latencyRecorder.failures().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))
-                .forEach(failure -> lines.addAll(screen.lines("  " + failure.getValue() + " x " + failure.getKey())));
+                .forEach(failure -> lines.addAll(layout.lines("  " + failure.getValue() + " x " + failure.getKey())));
         lines.add("");
-        lines.addAll(latencies().lines(screen));
+        lines.addAll(latencies().lines(layout));
         if (!nodes.isEmpty()) {
             lines.add("");
-            lines.addAll(nodeUsages().lines(screen));
+            lines.addAll(nodeUsages().lines(layout));
         }
-        lines.addAll(screen.lines("coordctl itself used " + cpuPercent(ownCpu.toNanos() / 1e9) + " of a processor."));
+        lines.addAll(layout.lines("coordctl itself used " + cpuPercent(ownCpu.toNanos() / 1e9) + " of a processor."));
         return lines;
     }
 
@@ -105,7 +106,7 @@ record BenchReport(
                 .add(
                         "CPU PER " + noun.toUpperCase(Locale.ROOT),
                         node -> String.format(Locale.ROOT, "%.1fus", cpuMicros(node)))
-                .add("MEMORY", node -> ByteFormat.of((long) node.residentBytes()))
+                .add("MEMORY", node -> Formats.bytes((long) node.residentBytes()))
                 .add(
                         "GROUP",
                         node -> node.groups() > 0
@@ -205,14 +206,12 @@ record BenchReport(
                     ClusterServiceGrpc.getGetMetricsMethod(),
                     GetMetricsRequest.getDefaultInstance(),
                     cluster.timeout());
-            List<NodeUsage> uses = new ArrayList<>();
-            clusterStatus.endpointsByNode().forEach((node, endpoint) -> {
-                if (results.get(endpoint) instanceof CallResult.Succeeded<GetMetricsResponse> succeeded) {
-                    uses.add(of(node, node.equals(leader), succeeded.response().getText()));
-                }
-            });
-            uses.sort((one, other) -> one.node.compareTo(other.node));
-            return uses;
+            return new TreeMap<>(clusterStatus.endpointsByNode())
+                    .entrySet().stream()
+                            .flatMap(node -> Objects.requireNonNull(results.get(node.getValue())).response().stream()
+                                    .map(metrics ->
+                                            of(node.getKey(), node.getKey().equals(leader), metrics.getText())))
+                            .toList();
         }
 
         static NodeUsage of(String node, boolean leads, String metrics) {

@@ -4,17 +4,16 @@ import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,13 +34,11 @@ import picocli.CommandLine.Option;
             "  coordctl bench check-ins --by unary --through followers",
             "  coordctl bench check-ins --by http --http 10.0.0.1:7402,10.0.0.2:7402",
         })
-public final class CheckInBenchCommand implements Callable<Integer> {
+public final class CheckInBenchCommand extends CliCommand {
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofHours(1);
     private static final int MAX_RATE = 1_000_000;
-
-    private final CommandContext context;
 
     @Option(
             names = "--by",
@@ -83,10 +80,6 @@ public final class CheckInBenchCommand implements Callable<Integer> {
     @Mixin
     private final LoadOptions load = new LoadOptions();
 
-    public CheckInBenchCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         load.check();
@@ -109,7 +102,7 @@ public final class CheckInBenchCommand implements Callable<Integer> {
                     .flatMap(text -> Endpoint.parseAll(text).stream())
                     .map(TcpEndpoint.class::cast)
                     .toList();
-        } catch (IllegalArgumentException | ClassCastException unfit) {
+        } catch (IllegalArgumentException | ClassCastException invalid) {
             throw new UsageException("--http must be a list of HOST:PORT,..., not " + http + ".");
         }
     }
@@ -149,11 +142,12 @@ public final class CheckInBenchCommand implements Callable<Integer> {
     }
 
     private String describe(int connections) {
-        return "Check-ins by " + callStyle + " over " + Words.count(connections, "connection") + ", "
+        return "Check-ins by " + callStyle + " over " + Formats.count(connections, "connection") + ", "
                 + (rate == 0
                         ? load.inFlight + " in flight"
                         : rate + " per second, at most " + load.inFlight + " in flight")
-                + ", " + Words.count(load.pools, "pool") + " of " + Words.count(load.instances, "instance") + ", for "
+                + ", " + Formats.count(load.pools, "pool") + " of " + Formats.count(load.instances, "instance")
+                + ", for "
                 + HumanDuration.exact(duration.toMillis());
     }
 }

@@ -2,15 +2,14 @@ package dev.coordinator.cli.bundle;
 
 import com.google.protobuf.Message;
 import dev.coordinator.cli.cluster.ClusterStatus;
-import dev.coordinator.cli.cluster.ClusterStatus.ClusterStatusJson;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.doctor.DoctorReport;
 import dev.coordinator.cli.doctor.InspectionData;
 import dev.coordinator.cli.text.MessageJson;
-import dev.coordinator.cli.text.Screen;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
@@ -24,7 +23,6 @@ import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +31,13 @@ import java.util.Optional;
 /** Collector that queries the cluster and adds the responses to a bundle. */
 final class BundleCollector {
 
-    private static final int MAX_TROUBLED = 30;
+    private static final int MAX_PROBLEM_POOLS = 30;
     private static final int MAX_POOLS = 2_000;
     private static final int MAX_INSTANCES = 500;
 
     private final ClusterClient cluster;
     private final BundleContents contents;
-    private Map<String, Endpoint> answering = Map.of();
+    private Map<String, Endpoint> endpointsByNode = Map.of();
 
     BundleCollector(ClusterClient cluster, BundleContents contents) {
         this.cluster = cluster;
@@ -47,9 +45,10 @@ final class BundleCollector {
     }
 
     void collect(InspectionData data) {
-        answering = ClusterStatus.collect(cluster).endpointsByNode();
+        ClusterStatus clusterStatus = ClusterStatus.collect(cluster);
+        endpointsByNode = clusterStatus.endpointsByNode();
         DoctorReport report = DoctorReport.of(data);
-        contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(Screen.NONE)));
+        contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(TextLayout.NONE)));
         contents.add("doctor.json", "The same as JSON.", MessageJson.pretty(report.json()));
         contents.add("status.json", "Status of each node, and of the cluster as a whole.", status(data.later()));
         contents.add(
@@ -58,8 +57,8 @@ final class BundleCollector {
                 status(data.earlier()));
         metrics(data);
         pools(data);
-        Optional<Endpoint> node = mostAdvanced(data);
-        List<String> troubled = report.poolsWithFindings();
+        Optional<Endpoint> node = clusterStatus.mostAdvanced().map(endpointsByNode::get);
+        List<String> problemPools = report.poolsWithFindings();
         if (node.isEmpty()) {
             contents.omit("histories and instances: no node responds");
             return;
@@ -71,13 +70,13 @@ final class BundleCollector {
                 "node-changes.json",
                 "History of added, removed and moved nodes.");
         int number = 0;
-        for (String pool : troubled.subList(0, Math.min(MAX_TROUBLED, troubled.size()))) {
+        for (String pool : problemPools.subList(0, Math.min(MAX_PROBLEM_POOLS, problemPools.size()))) {
             number++;
             pool(node.get(), pool, String.format("pools/%02d-%s", number, fileName(pool)));
         }
-        if (troubled.size() > MAX_TROUBLED) {
-            contents.omit(
-                    "histories and instances of " + (troubled.size() - MAX_TROUBLED) + " more pools with problems");
+        if (problemPools.size() > MAX_PROBLEM_POOLS) {
+            contents.omit("histories and instances of " + (problemPools.size() - MAX_PROBLEM_POOLS)
+                    + " more pools with problems");
         }
     }
 
@@ -85,9 +84,9 @@ final class BundleCollector {
     private void metrics(InspectionData data) {
         Map<Endpoint, String> names = new LinkedHashMap<>();
         for (NodeView node : data.later()) {
-            String name = "metrics/" + fileName(node.nodeId().isEmpty() ? node.apiAddress() : node.nodeId()) + ".txt";
+            String name = "metrics/" + fileName(node.name()) + ".txt";
             if (node.status().isPresent()) {
-                names.put(place(node), name);
+                names.put(endpointOf(node), name);
             } else {
                 contents.omit(name + ": " + node.error());
             }
@@ -101,18 +100,15 @@ final class BundleCollector {
     }
 
     private void metrics(String name, CallResult<GetMetricsResponse> result) {
-        if (result instanceof CallResult.Succeeded<GetMetricsResponse> succeeded) {
-            contents.add(
-                    name,
-                    "Metrics of node " + succeeded.response().getNodeId() + " in the Prometheus format.",
-                    succeeded.response().getText());
-            if (succeeded.response().getLeftOutCount() > 0) {
-                contents.omit(name + ": the response was too large, so it lacks "
-                        + String.join(", ", succeeded.response().getLeftOutList())
-                        + "; see /metrics of the node");
-            }
-        } else if (result instanceof CallResult.Failed<GetMetricsResponse> failed) {
-            contents.omit(name + ": " + failed.failedAttempt().description());
+        if (result.response().isEmpty()) {
+            contents.omit(name + ": " + result.error());
+            return;
+        }
+        GetMetricsResponse metrics = result.response().get();
+        contents.add(name, "Metrics of node " + metrics.getNodeId() + " in the Prometheus format.", metrics.getText());
+        if (metrics.getLeftOutCount() > 0) {
+            contents.omit(name + ": the response was too large, so it lacks "
+                    + String.join(", ", metrics.getLeftOutList()) + "; see /metrics of the node");
         }
     }
 
@@ -168,34 +164,25 @@ final class BundleCollector {
     }
 
     private <Q, A extends Message> void add(
-            Endpoint node, MethodDescriptor<Q, A> method, Q question, String name, String about) {
-        CallResult<A> result = cluster.callNode(node, method, question, cluster.timeout());
-        if (result instanceof CallResult.Succeeded<A> succeeded) {
-            contents.add(name, about, MessageJson.pretty(succeeded.response()));
-        } else if (result instanceof CallResult.Failed<A> failed) {
-            contents.omit(name + ": " + failed.failedAttempt().description());
-        }
-    }
-
-    private Optional<Endpoint> mostAdvanced(InspectionData data) {
-        return data.later().stream()
-                .filter(node -> node.status().isPresent())
-                .max(Comparator.comparingLong(node ->
-                        node.status().map(status -> status.getAppliedIndex()).orElse(0L)))
-                .map(this::place);
+            Endpoint node, MethodDescriptor<Q, A> method, Q request, String name, String about) {
+        CallResult<A> result = cluster.callNode(node, method, request, cluster.timeout());
+        result.response()
+                .ifPresentOrElse(
+                        response -> contents.add(name, about, MessageJson.pretty(response)),
+                        () -> contents.omit(name + ": " + result.error()));
     }
 
     /**
      * The endpoint at which a node responds, which may differ from its listed address, for example with a tunnel or a
      * Unix domain socket.
      */
-    private Endpoint place(NodeView node) {
-        Endpoint answers = answering.get(node.nodeId());
-        return answers == null ? Endpoint.parse(node.apiAddress()) : answers;
+    private Endpoint endpointOf(NodeView node) {
+        Endpoint endpoint = endpointsByNode.get(node.nodeId());
+        return endpoint == null ? Endpoint.parse(node.apiAddress()) : endpoint;
     }
 
     private static String status(List<NodeView> nodes) {
-        return MessageJson.pretty(ClusterStatusJson.of(QuorumStatus.of(nodes), nodes));
+        return MessageJson.pretty(ClusterStatus.json(QuorumStatus.of(nodes), nodes));
     }
 
     private static String lines(List<String> lines) {

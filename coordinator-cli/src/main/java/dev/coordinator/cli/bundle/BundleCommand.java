@@ -1,33 +1,31 @@
 package dev.coordinator.cli.bundle;
 
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommandGroup;
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.doctor.InspectionData;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.Formats;
+import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.client.internal.TextFiles;
+import java.io.File;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.AccessDeniedException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,13 +46,11 @@ import picocli.CommandLine.Option;
             "The content is limited to 32 MiB before compression. Only the owner of the file may read it. The command"
                     + " also works when no node responds.",
         })
-public final class BundleCommand implements Callable<Integer> {
+public final class BundleCommand extends CliCommand {
 
     private static final Duration SPAN = Duration.ofSeconds(2);
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-
-    private final CommandContext context;
 
     @Option(
             names = "--out",
@@ -80,10 +76,6 @@ public final class BundleCommand implements Callable<Integer> {
     @Nullable
     private Path log;
 
-    public BundleCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
         Instant now = Instant.now();
@@ -107,36 +99,21 @@ public final class BundleCommand implements Callable<Integer> {
         try {
             byte[] zip =
                     contents.zipped("Diagnostics of a Coordinator cluster, collected by coordctl at " + now + ".", now);
-            create(file, zip);
+            PrivateFiles.create(file, zip);
             context.printResult(
                     new JsonObjectBuilder()
                             .with("file", file.toString())
                             .with("bytes", zip.length)
                             .build(),
-                    file + ": " + Words.count(zip.length, "byte") + ".");
+                    file + ": " + Formats.count(zip.length, "byte") + ".");
             contents.omitted().forEach(what -> context.printNotice("Not included: " + SanitizedText.of(what) + "."));
             context.printNotice("README.txt lists the content. Check the files before you send them to others.");
             return ExitStatus.OK;
-        } catch (FileAlreadyExistsException there) {
+        } catch (FileAlreadyExistsException exists) {
             throw new UsageException("--out: " + file + " already exists; choose another name.");
         } catch (IOException failed) {
             context.printError(file + " can't be written: " + failed.getMessage() + ".");
             return ExitStatus.FAILED;
-        }
-    }
-
-    /** Creates the file. Never replaces one, and deletes it if it could not be written completely. */
-    private static void create(Path file, byte[] content) throws IOException {
-        try (SeekableByteChannel channel = Files.newByteChannel(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            try {
-                Channels.newOutputStream(channel).write(content);
-            } catch (IOException failed) {
-                Files.deleteIfExists(file);
-                throw failed;
-            }
         }
     }
 
@@ -164,27 +141,17 @@ public final class BundleCommand implements Callable<Integer> {
      * Adds a text. A file that the user has named must be readable: otherwise this fails before any request is sent. A
      * default file may be missing.
      */
-    private static void add(HostText text, String option, boolean named, Reader reader, BundleContents contents) {
+    private static void add(HostText text, String option, boolean named, TextSource reader, BundleContents contents) {
         try {
             contents.add(text.name(), text.about() + ", from " + text.source() + ".", reader.read());
         } catch (IOException failed) {
-            String trouble = text.source() + " can't be read: " + reason(failed);
+            String problem = text.source() + " can't be read: " + TextFiles.reason(failed);
             if (named) {
-                throw new UsageException(option + ": " + trouble + ".");
+                throw new UsageException(option + ": " + problem + ".");
             }
-            contents.omit(text.name() + ": " + trouble + "; set another file with " + option
+            contents.omit(text.name() + ": " + problem + "; set another file with " + option
                     + ". Each node's log is on its own host: run this command there too");
         }
-    }
-
-    private static String reason(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return "there is no such file";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        return Optional.ofNullable(failure.getMessage()).orElse(failure.toString());
     }
 
     private String versions() {
@@ -202,7 +169,7 @@ public final class BundleCommand implements Callable<Integer> {
      */
     private record HostText(String name, String about, String source) {}
 
-    private interface Reader {
+    private interface TextSource {
         String read() throws IOException;
     }
 
@@ -212,4 +179,102 @@ public final class BundleCommand implements Callable<Integer> {
             synopsisSubcommandLabel = "COMMAND",
             footer = {"", "  coordctl debug bundle"})
     public static final class DebugCommand extends CommandGroup {}
+
+    /**
+     * Files of a node on its host, if it was installed with the systemd unit: its configuration and the end of its log.
+     */
+    static final class NodeHostFiles {
+
+        private static final Path CONFIGURATION = Path.of("etc/coordinator/coordinator.yaml");
+        private static final String UNIT = "coordinator-server";
+        private static final int MAX_JOURNAL_LINES = 10_000;
+
+        private static final int MAX_TAIL_BYTES = 2 * 1024 * 1024;
+        private static final int MAX_SECONDS = 20;
+
+        private final Path root;
+        private final String path;
+
+        /**
+         * Reads nothing yet.
+         *
+         * @param root root of the file system
+         * @param path search path for programs, as in {@code PATH}
+         */
+        NodeHostFiles(Path root, String path) {
+            this.root = root;
+            this.path = path;
+        }
+
+        Path configuration() {
+            return root.resolve(CONFIGURATION);
+        }
+
+        static String readConfiguration(Path file) throws IOException {
+            if (Files.size(file) > BundleContents.MAX_BYTES_OF_ONE) {
+                throw new IOException("it is too large for a configuration");
+            }
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        }
+
+        /** Reads at most the last two megabytes, from the beginning of a line. */
+        static String tail(Path file) throws IOException {
+            try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "r")) {
+                long from = Math.max(0, bytes.length() - MAX_TAIL_BYTES);
+                byte[] tail = new byte[(int) (bytes.length() - from)];
+                bytes.seek(from);
+                bytes.readFully(tail);
+                String text = new String(tail, StandardCharsets.UTF_8);
+                return from == 0 ? text : text.substring(text.indexOf('\n') + 1);
+            }
+        }
+
+        /** Reads the end of the journal of the unit, limited like {@link #tail}. */
+        String journal() throws IOException {
+            Path lines = Files.createTempFile("coordctl-journal", ".txt");
+            try {
+                Process process = new ProcessBuilder(
+                                journalctl().toString(),
+                                "-q",
+                                "--no-pager",
+                                "-u",
+                                UNIT,
+                                "-n",
+                                Integer.toString(MAX_JOURNAL_LINES))
+                        .redirectOutput(lines.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+                process.getOutputStream().close();
+                await(process);
+                if (Files.size(lines) == 0) {
+                    throw new IOException("the journal has no entries of " + UNIT + " that this user may read");
+                }
+                return tail(lines);
+            } finally {
+                Files.delete(lines);
+            }
+        }
+
+        private Path journalctl() throws IOException {
+            return Arrays.stream(path.split(File.pathSeparator, -1))
+                    .filter(folder -> !folder.isEmpty())
+                    .map(folder -> Path.of(folder, "journalctl"))
+                    .filter(Files::isExecutable)
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("journalctl was not found"));
+        }
+
+        private static void await(Process process) throws IOException {
+            try {
+                if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
+                    throw new IOException("journalctl took longer than " + MAX_SECONDS + "s");
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("journalctl was interrupted", e);
+            } finally {
+                process.destroyForcibly();
+            }
+        }
+    }
 }

@@ -1,12 +1,11 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
-import dev.coordinator.cli.connection.ErrorDetails;
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
@@ -14,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -53,7 +53,7 @@ final class ClusterAdminClient {
      * @throws ClusterUnavailableException if no node responds
      */
     ClusterStatus initialStatus() {
-        return initialStatus(timeLeft().dividedBy(STATUS_TIMEOUT_DIVISOR));
+        return readStatus(timeLeft().dividedBy(STATUS_TIMEOUT_DIVISOR));
     }
 
     /**
@@ -62,26 +62,24 @@ final class ClusterAdminClient {
      * @throws ClusterUnavailableException if no node responds
      */
     ClusterStatus currentStatus() {
-        return initialStatus(context.timeout());
+        return readStatus(context.timeout());
     }
 
-    private ClusterStatus initialStatus(Duration timeout) {
+    private ClusterStatus readStatus(Duration timeout) {
         try (ClusterClient cluster = context.clusterClient()) {
-            ClusterStatus clusterStatus = ClusterStatus.collect(cluster, timeout);
-            if (clusterStatus.hasNoResponse()) {
-                throw new ClusterUnavailableException(clusterStatus.failures());
-            }
-            return clusterStatus;
+            return ClusterStatus.collect(cluster, timeout).requireResponse();
         }
     }
 
     /** Whether this node responds at this endpoint. */
-    boolean respondsAt(String node, Endpoint place) {
-        try (ClusterClient cluster = context.clusterClient(List.of(place), context.timeout())) {
+    boolean respondsAt(String node, Endpoint endpoint) {
+        try (ClusterClient cluster = context.clusterClient(List.of(endpoint), context.timeout())) {
             CallResult<StatusResponse> result = cluster.callNode(
-                    place, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), context.timeout());
-            return result instanceof CallResult.Succeeded<StatusResponse> succeeded
-                    && succeeded.response().getNodeId().equals(node);
+                    endpoint,
+                    ClusterServiceGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    context.timeout());
+            return result.response().map(StatusResponse::getNodeId).equals(Optional.of(node));
         }
     }
 
@@ -89,12 +87,12 @@ final class ClusterAdminClient {
      * Sends a request to the leader, then to the other nodes in case the leader has changed; only the leader accepts
      * it.
      */
-    <Q, A> A callLeader(MethodDescriptor<Q, A> method, Q word) {
-        return callLeader(initialStatus(), method, word);
+    <Q, A> A callLeader(MethodDescriptor<Q, A> method, Q request) {
+        return callLeader(initialStatus(), method, request);
     }
 
     /** As above, with a status that was read before. */
-    <Q, A> A callLeader(ClusterStatus clusterStatus, MethodDescriptor<Q, A> method, Q word) {
+    <Q, A> A callLeader(ClusterStatus clusterStatus, MethodDescriptor<Q, A> method, Q request) {
         List<Endpoint> leaderFirst = Stream.of(
                         clusterStatus.leaderEndpoint().stream(),
                         clusterStatus.listedEndpoints().stream(),
@@ -102,28 +100,27 @@ final class ClusterAdminClient {
                 .flatMap(each -> each)
                 .distinct()
                 .toList();
-        return call(leaderFirst, method, word);
+        return call(leaderFirst, method, request);
     }
 
-    /** Sends a request to one node. */
-    <Q, A> A callNode(Endpoint node, MethodDescriptor<Q, A> method, Q word) {
-        return call(List.of(node), method, word);
+    <Q, A> A callNode(Endpoint node, MethodDescriptor<Q, A> method, Q request) {
+        return call(List.of(node), method, request);
     }
 
-    private <Q, A> A call(List<Endpoint> nodes, MethodDescriptor<Q, A> method, Q word) {
+    private <Q, A> A call(List<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request) {
         for (boolean noted = false; ; noted = true) {
             try (ClusterClient cluster = context.clusterClient(nodes, timeLeft())) {
-                return cluster.write(method, word);
-            } catch (StatusRuntimeException refusal) {
-                boolean isEarly = ErrorDetails.of(refusal).reason().equals(NOT_REACHED)
+                return cluster.write(method, request);
+            } catch (StatusRuntimeException rejection) {
+                boolean isEarly = ErrorDetails.of(rejection).reason().equals(NOT_REACHED)
                         && timeLeft().compareTo(RETRY_INTERVAL) > 0;
                 if (!isEarly) {
-                    throw refusal;
+                    throw rejection;
                 }
                 if (!noted) {
                     context.printNotice("coordctl: The cluster can't reach the node yet; retrying.");
                 }
-                new CancellationSignal().sleep(RETRY_INTERVAL);
+                ClusterClient.sleep(RETRY_INTERVAL.toNanos());
             }
         }
     }

@@ -1,12 +1,11 @@
 package dev.coordinator.cli.cluster;
 
-import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -20,50 +19,37 @@ import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.RemoveNodeRequest;
 import dev.coordinator.v1.StatusResponse;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command that changes the nodes of the cluster on behalf of an operator. The short ones are in this file. */
-public abstract class ClusterOperation implements Callable<Integer> {
-
-    final CommandContext context;
+public abstract class ClusterOperation extends CliCommand {
 
     @Mixin
-    final RequesterOptions author = new RequesterOptions();
+    final RequesterOptions requester = new RequesterOptions();
 
-    ClusterOperation(CommandContext context) {
-        this.context = context;
-    }
-
-    final void addNode(ClusterAdminClient admin, String node, NodeAddressOptions place) {
-        printIfJson(admin.callLeader(
+    final void addNode(ClusterAdminClient admin, String node, NodeAddressOptions addresses) {
+        context.printIfJson(admin.callLeader(
                 ClusterOperationsServiceGrpc.getAddNodeMethod(),
                 AddNodeRequest.newBuilder()
                         .setNodeId(node)
-                        .setApiAddress(place.api)
-                        .setRaftAddress(place.raft)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setApiAddress(addresses.api)
+                        .setRaftAddress(addresses.raft)
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build()));
     }
 
     final void removeNode(ClusterAdminClient admin, String node) {
-        printIfJson(admin.callLeader(
+        context.printIfJson(admin.callLeader(
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 RemoveNodeRequest.newBuilder()
                         .setNodeId(node)
-                        .setRequestedBy(author.requestedBy(context))
-                        .setComment(author.comment())
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
                         .build()));
-    }
-
-    private void printIfJson(MessageOrBuilder response) {
-        if (context.json()) {
-            context.printJson(response);
-        }
     }
 
     /** Tells the operator what to do after a node was removed for good. */
@@ -102,12 +88,12 @@ public abstract class ClusterOperation implements Callable<Integer> {
                     ? Progress.done(node + " has left; the cluster has " + voters(clusterStatus) + ".")
                     : Progress.pending("");
         }
-        String trouble = listed.get().getTrouble();
-        return Progress.pending(node + " is leaving" + (trouble.isEmpty() ? "" : ": " + trouble));
+        String problem = listed.get().getTrouble();
+        return Progress.pending(node + " is leaving" + (problem.isEmpty() ? "" : ": " + problem));
     }
 
     private static String voters(ClusterStatus clusterStatus) {
-        return Words.count(
+        return Formats.count(
                 clusterStatus.listed().stream()
                         .filter(each -> each.getStanding() != NodeStanding.NODE_STANDING_JOINING)
                         .count(),
@@ -150,19 +136,15 @@ public abstract class ClusterOperation implements Callable<Integer> {
         private String node = "";
 
         @Mixin
-        private final NodeAddressOptions place = new NodeAddressOptions();
+        private final NodeAddressOptions addresses = new NodeAddressOptions();
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
 
-        public AddNodeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             ClusterAdminClient admin = new ClusterAdminClient(context);
-            addNode(admin, node, place);
+            addNode(admin, node, addresses);
             return wait.shouldWait()
                     ? new OperationWatcher(context, admin)
                             .await(wait.timeout(), clusterStatus -> joining(clusterStatus, node))
@@ -194,10 +176,6 @@ public abstract class ClusterOperation implements Callable<Integer> {
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
-
-        public RemoveNodeCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -240,14 +218,10 @@ public abstract class ClusterOperation implements Callable<Integer> {
         private String node = "";
 
         @Mixin
-        private final NodeAddressOptions place = new NodeAddressOptions();
+        private final NodeAddressOptions addresses = new NodeAddressOptions();
 
         @Mixin
         private final WaitOptions wait = new WaitOptions();
-
-        public MoveNodeCommand(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -256,14 +230,14 @@ public abstract class ClusterOperation implements Callable<Integer> {
                     ClusterOperationsServiceGrpc.getMoveNodeMethod(),
                     MoveNodeRequest.newBuilder()
                             .setNodeId(node)
-                            .setApiAddress(place.api)
-                            .setRaftAddress(place.raft)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setApiAddress(addresses.api)
+                            .setRaftAddress(addresses.raft)
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build());
             context.printResult(
                     response,
-                    "The address of " + node + " is now " + place.api + " for clients and " + place.raft
+                    "The address of " + node + " is now " + addresses.api + " for clients and " + addresses.raft
                             + " for nodes.");
             return wait.shouldWait()
                     ? new OperationWatcher(context, admin)
@@ -274,9 +248,9 @@ public abstract class ClusterOperation implements Callable<Integer> {
 
         /** Asks at the new address itself, because the node may still respond at its old one or under another name. */
         private Progress moved(ClusterAdminClient admin) {
-            return admin.respondsAt(node, Endpoint.parse(place.api))
-                    ? Progress.done(node + " responds at " + place.api + ".")
-                    : Progress.pending(node + " does not respond at " + place.api + " yet");
+            return admin.respondsAt(node, Endpoint.parse(addresses.api))
+                    ? Progress.done(node + " responds at " + addresses.api + ".")
+                    : Progress.pending(node + " does not respond at " + addresses.api + " yet");
         }
     }
 
@@ -296,18 +270,14 @@ public abstract class ClusterOperation implements Callable<Integer> {
             })
     public static final class FinalizeUpgradeCommand extends ClusterOperation {
 
-        public FinalizeUpgradeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             FinalizeUpgradeResponse response = new ClusterAdminClient(context)
                     .callLeader(
                             ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
                             FinalizeUpgradeRequest.newBuilder()
-                                    .setRequestedBy(author.requestedBy(context))
-                                    .setComment(author.comment())
+                                    .setRequestedBy(requester.requestedBy(context))
+                                    .setComment(requester.comment())
                                     .build());
             int version = response.getRulesVersion();
             context.printResult(

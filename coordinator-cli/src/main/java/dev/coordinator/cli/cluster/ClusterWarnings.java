@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Severity;
@@ -15,7 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Warnings about the cluster: the nodes' own findings, and what only a comparison shows; critical ones first. */
+/**
+ * Warnings about the cluster: the nodes' own findings, and what only a comparison shows; critical ones first.
+ *
+ * <p>They need only one status of each node. The checks of doctor compare two, which takes seconds.
+ */
 public final class ClusterWarnings {
 
     /** A wall clock that differs by more makes histories misleading. */
@@ -61,7 +65,7 @@ public final class ClusterWarnings {
     }
 
     private void node(NodeView node, long nowMillis) {
-        String name = node.nodeId().isEmpty() ? node.apiAddress() : node.nodeId();
+        String name = node.name();
         if (node.status().isEmpty()) {
             warning(name + " does not respond: " + node.error());
             return;
@@ -100,9 +104,9 @@ public final class ClusterWarnings {
      */
     record Warning(boolean isCritical, String message) {
 
-        List<String> lines(Screen screen) {
+        List<String> lines(TextLayout layout) {
             Style style = isCritical ? Style.BAD : Style.WARNING;
-            return screen.hanging(isCritical ? "!! " : "!  ", SanitizedText.of(message), style);
+            return layout.hanging(isCritical ? "!! " : "!  ", SanitizedText.of(message), style);
         }
     }
 }

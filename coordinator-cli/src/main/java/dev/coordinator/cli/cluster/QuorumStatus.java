@@ -43,12 +43,12 @@ public record QuorumStatus(
                 .filter(node -> !node.leader().isEmpty())
                 .filter(node -> node.status().map(StatusResponse::getTerm).equals(Optional.of(term)))
                 .collect(Collectors.groupingBy(NodeView::leader, Collectors.counting()));
-        Map.Entry<String, Long> most =
+        Map.Entry<String, Long> max =
                 votes.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry("", 0L));
         return new QuorumStatus(
-                most.getKey(),
+                max.getKey(),
                 term,
-                Math.toIntExact(most.getValue()),
+                Math.toIntExact(max.getValue()),
                 count(nodes, node -> node.status().isPresent()),
                 count(nodes, NodeView::isOutsideCluster),
                 count(nodes, NodeView::countsForQuorum),
@@ -71,6 +71,13 @@ public record QuorumStatus(
 
     public boolean hasQuorum() {
         return isOneCluster() && followers > voters / 2;
+    }
+
+    /** Why not even a stale read is possible; empty if it is. */
+    public Optional<String> unreadableReason() {
+        return isOneCluster()
+                ? Optional.empty()
+                : Optional.of(responding == 0 ? "no node responds" : "nodes of different clusters respond");
     }
 
     public String summary() {

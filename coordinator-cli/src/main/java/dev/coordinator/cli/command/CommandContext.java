@@ -1,21 +1,22 @@
 package dev.coordinator.cli.command;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.command.Environment.InterruptSource;
 import dev.coordinator.cli.command.ResolvedOptions.OutputFormat;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextFileReader;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.token.ClientToken;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Context of one command run: its options, its connection to the cluster and its output. */
 public final class CommandContext {
@@ -49,14 +51,14 @@ public final class CommandContext {
      * @param given the value of an option by its name, if it is set
      */
     public CommandContext withConnectionOptions(Function<String, Optional<String>> given) {
-        GlobalOptions meant = new GlobalOptions();
-        meant.endpoints = given.apply("--endpoints").orElse(options.endpoints);
-        meant.profile = given.apply("--profile").orElse(options.profile);
-        meant.ca = given.apply("--ca").orElse(options.ca);
-        meant.cert = given.apply("--cert").orElse(options.cert);
-        meant.key = given.apply("--key").orElse(options.key);
-        meant.tokenFile = given.apply("--token-file").orElse(options.tokenFile);
-        return new CommandContext(environment, meant);
+        GlobalOptions overridden = new GlobalOptions();
+        overridden.endpoints = given.apply("--endpoints").orElse(options.endpoints);
+        overridden.profile = given.apply("--profile").orElse(options.profile);
+        overridden.ca = given.apply("--ca").orElse(options.ca);
+        overridden.cert = given.apply("--cert").orElse(options.cert);
+        overridden.key = given.apply("--key").orElse(options.key);
+        overridden.tokenFile = given.apply("--token-file").orElse(options.tokenFile);
+        return new CommandContext(environment, overridden);
     }
 
     /** Returns the value of an environment variable; empty if it is not set. */
@@ -77,13 +79,13 @@ public final class CommandContext {
 
     /** Returns a client for the cluster; it connects on first use. The caller closes it. */
     public ClusterClient clusterClient() {
-        resolved.output(); // An invalid -o must be reported before the cluster is changed.
+        validateOutputFormat();
         return clusterClient(resolved.endpoints(), resolved.timeout());
     }
 
     /** Like {@link #clusterClient()}, with other endpoints and another time limit. */
-    public ClusterClient clusterClient(List<Endpoint> endpoints, Duration patience) {
-        return new ClusterClient(endpoints, patience, resolved::channelCredentials, resolved.token());
+    public ClusterClient clusterClient(List<Endpoint> endpoints, Duration timeout) {
+        return new ClusterClient(endpoints, timeout, resolved::channelCredentials, resolved.token());
     }
 
     /** Sends requests with a client that is closed afterwards. */
@@ -91,6 +93,11 @@ public final class CommandContext {
         try (ClusterClient cluster = clusterClient()) {
             return requests.apply(cluster);
         }
+    }
+
+    /** Sends one request that changes nothing. */
+    public <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
+        return withCluster(cluster -> cluster.read(method, request));
     }
 
     /**
@@ -118,7 +125,7 @@ public final class CommandContext {
     public static ClientToken tokenIn(Path file) {
         return ClientToken.from(() -> {
             try {
-                return TextFileReader.unquoted(TextFileReader.read(file));
+                return Profile.unquoted(TextFiles.read(file));
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);
             }
@@ -139,6 +146,11 @@ public final class CommandContext {
         return resolved.timeout();
     }
 
+    /** Reports an invalid {@code -o} now, before any work is done. */
+    public void validateOutputFormat() {
+        resolved.output();
+    }
+
     public boolean json() {
         return resolved.output() == OutputFormat.JSON;
     }
@@ -147,13 +159,13 @@ public final class CommandContext {
         return resolved.output() == OutputFormat.WIDE;
     }
 
-    public Screen screen() {
-        return environment.screen();
+    public TextLayout layout() {
+        return environment.layout();
     }
 
     /** Whether the environment allows colours on a terminal. */
     public boolean coloursWanted() {
-        return Screen.coloursWanted(environment.variables());
+        return TextLayout.coloursWanted(environment.variables());
     }
 
     /** Whether the terminal has no cursor control, or its type is unknown. */
@@ -208,18 +220,9 @@ public final class CommandContext {
     public void onInterrupt(Runnable action, Duration atMost) {
         interrupts().onInterrupt(() -> {
             action.run();
-            awaitFinalOutput(atMost);
+            // If the output is blocked, the process exits without the rest of it.
+            boolean unused = Uninterruptibles.awaitUninterruptibly(finished, atMost.toNanos(), TimeUnit.NANOSECONDS);
         });
-    }
-
-    private void awaitFinalOutput(Duration atMost) {
-        try {
-            if (!finished.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-                return; // The output is blocked: exit without the rest of it.
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Signals that the command has written its last output. */
@@ -227,17 +230,14 @@ public final class CommandContext {
         finished.countDown();
     }
 
-    /** Prints one line of the result and flushes. Returns false if the output is closed. */
-    public boolean print(String line) {
-        PrintWriter out = environment.out();
-        out.println(line);
-        return !out.checkError();
+    /** Prints one line of the result, and flushes. */
+    public void print(String line) {
+        print(List.of(line));
     }
 
-    /** Prints sentences of the result, wrapped at the width of the terminal. Returns false if the output is closed. */
-    public boolean printWrapped(String sentences) {
-        print(screen().lines(SanitizedText.of(sentences)));
-        return !environment.out().checkError();
+    /** Prints sentences of the result, wrapped at the width of the terminal. */
+    public void printWrapped(String sentences) {
+        print(layout().lines(SanitizedText.of(sentences)));
     }
 
     public void print(List<String> lines) {
@@ -263,20 +263,47 @@ public final class CommandContext {
 
     /** Prints a result: as JSON with {@code -o json}, otherwise as sentences, wrapped at the width of the terminal. */
     public void printResult(MessageOrBuilder result, String sentences) {
-        printResult(result, screen().lines(SanitizedText.of(sentences)));
+        printResult(result, () -> printWrapped(sentences));
     }
 
     /** As above, with lines such as those of a table. */
     public void printResult(MessageOrBuilder result, List<String> lines) {
+        printResult(result, () -> print(lines));
+    }
+
+    /** As above, with any text. */
+    public void printResult(MessageOrBuilder result, Runnable printText) {
+        printResult(() -> result, printText);
+    }
+
+    /** As above, for JSON that coordctl builds itself: that loads hundreds of classes, which text doesn't need. */
+    public void printResult(Supplier<MessageOrBuilder> result, Runnable printText) {
         if (json()) {
-            printJson(result);
+            print(MessageJson.pretty(result.get()));
         } else {
-            print(lines);
+            printText.run();
         }
     }
 
-    public void printJson(MessageOrBuilder message) {
-        print(MessageJson.pretty(message));
+    /** Prints a result that has no text. */
+    public void printIfJson(MessageOrBuilder result) {
+        printResult(result, List.of());
+    }
+
+    public void printUnlessJson(String sentences) {
+        if (!json()) {
+            printWrapped(sentences);
+        }
+    }
+
+    /** Prints one of several results, as one line of JSON or as text. Returns false if the output is closed. */
+    public boolean printEvent(Supplier<MessageOrBuilder> event, Runnable printText) {
+        if (json()) {
+            print(MessageJson.line(event.get()));
+        } else {
+            printText.run();
+        }
+        return !environment.out().checkError();
     }
 
     /** Prints a line to standard error, unless {@code --quiet} is set. */
@@ -296,7 +323,7 @@ public final class CommandContext {
         for (String line : text.split("\n", -1)) {
             String words = line.stripLeading();
             String indent = line.substring(0, line.length() - words.length());
-            screen().hanging(indent, words, Style.PLAIN).forEach(environment.err()::println);
+            layout().hanging(indent, words, Style.PLAIN).forEach(environment.err()::println);
         }
         environment.err().flush();
     }

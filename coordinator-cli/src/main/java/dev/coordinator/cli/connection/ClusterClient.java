@@ -2,6 +2,7 @@ package dev.coordinator.cli.connection;
 
 import dev.coordinator.cli.connection.NodeConnection.PendingCall;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -135,17 +138,18 @@ public final class ClusterClient implements AutoCloseable {
      * nodes.
      */
     public <Q, A> Map<Endpoint, CallResult<A>> callEach(
-            Collection<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request, Duration patience) {
+            Collection<Endpoint> nodes, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
         Map<Endpoint, PendingCall<A>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, connectionTo(node).call(method, request, patience)));
+        nodes.forEach(node -> pending.put(node, connectionTo(node).call(method, request, callTimeout)));
         Map<Endpoint, CallResult<A>> results = new LinkedHashMap<>();
         pending.forEach((node, reply) -> results.put(node, reply.await()));
         return results;
     }
 
     /** Sends a request to this node only, and waits this long. */
-    public <Q, A> CallResult<A> callNode(Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration patience) {
-        return connectionTo(node).call(method, request, patience).await();
+    public <Q, A> CallResult<A> callNode(
+            Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
+        return connectionTo(node).call(method, request, callTimeout).await();
     }
 
     /**
@@ -158,12 +162,6 @@ public final class ClusterClient implements AutoCloseable {
         return connectionTo(endpoint).openStream(method, request, timeout.dividedBy(endpoints.size()));
     }
 
-    /** Consumer of the messages of one stream, in order. */
-    @FunctionalInterface
-    public interface StreamConsumer<A> {
-        void accept(A message);
-    }
-
     /**
      * Reads a stream to its end, from the first endpoint that sends all of it. There is no deadline while messages
      * arrive.
@@ -172,14 +170,14 @@ public final class ClusterClient implements AutoCloseable {
      * @throws StatusRuntimeException when the cluster rejects the request
      * @throws ClusterUnavailableException when no endpoint sends all of it
      */
-    public <Q, A> void readStream(MethodDescriptor<Q, A> method, Q request, Supplier<StreamConsumer<A>> begin) {
+    public <Q, A> void readStream(MethodDescriptor<Q, A> method, Q request, Supplier<Consumer<A>> begin) {
         tryEach(endpointsByLastResponse(), RequestKind.READ, (endpoint, unused) -> {
-            StreamConsumer<A> consumer = begin.get();
+            Consumer<A> consumer = begin.get();
             try {
-                openStream(endpoint, method, request).forEachRemaining(consumer::accept);
-                return new CallResult.Succeeded<>(endpoint);
+                openStream(endpoint, method, request).forEachRemaining(consumer);
+                return CallResult.succeeded(endpoint);
             } catch (StatusRuntimeException failure) {
-                return new CallResult.Failed<>(new FailedAttempt(endpoint, failure, true));
+                return CallResult.failed(new FailedAttempt(endpoint, failure, true));
             }
         });
     }
@@ -188,13 +186,9 @@ public final class ClusterClient implements AutoCloseable {
         return tryEach(endpoints, requestKind, (endpoint, share) -> callNode(endpoint, method, request, share));
     }
 
-    /** One attempt at one endpoint. */
-    private interface Attempt<A> {
-        CallResult<A> at(Endpoint endpoint, Duration timeout);
-    }
-
     /** Tries one endpoint after another, and all again while the cluster has no leader, until one succeeds. */
-    private <A> A tryEach(List<Endpoint> order, RequestKind requestKind, Attempt<A> attempt) {
+    private <A> A tryEach(
+            List<Endpoint> order, RequestKind requestKind, BiFunction<Endpoint, Duration, CallResult<A>> attempt) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         Map<Endpoint, FailedAttempt> attempts = new LinkedHashMap<>();
         Optional<FailedAttempt> unconfirmed = Optional.empty();
@@ -203,12 +197,12 @@ public final class ClusterClient implements AutoCloseable {
             for (Endpoint endpoint : order) {
                 boolean isFavoured = requestKind == RequestKind.REPEATABLE_CHANGE && untried == order.size();
                 long share = (endNanos - System.nanoTime()) / (isFavoured ? Math.min(2, untried) : untried);
-                CallResult<A> result = attempt.at(endpoint, Duration.ofNanos(Math.max(MIN_SHARE_NANOS, share)));
-                if (result instanceof CallResult.Succeeded<A> succeeded) {
+                CallResult<A> result = attempt.apply(endpoint, Duration.ofNanos(Math.max(MIN_SHARE_NANOS, share)));
+                if (result.response().isPresent()) {
                     lastResponder = Optional.of(endpoint);
-                    return succeeded.response();
+                    return result.response().get();
                 }
-                FailedAttempt failedAttempt = ((CallResult.Failed<A>) result).failedAttempt();
+                FailedAttempt failedAttempt = result.failure().orElseThrow();
                 if (!failedAttempt.isWorthAnotherNode()) {
                     throw failedAttempt.mayBeCausedByEarlierAttempt() && unconfirmed.isPresent()
                             ? new OutcomeUnknownException(unconfirmed.get(), true)
@@ -239,11 +233,16 @@ public final class ClusterClient implements AutoCloseable {
                         .filter(wanted -> !wanted.isZero())
                         .orElse(ROUND_INTERVAL))
                 .min(Duration::compareTo);
-        if (pause.isEmpty() || pause.get().toNanos() >= endNanos - System.nanoTime()) {
-            return false;
-        }
+        return pause.map(Duration::toNanos)
+                .filter(nanos -> nanos < endNanos - System.nanoTime())
+                .map(ClusterClient::sleep)
+                .orElse(false);
+    }
+
+    /** Pauses between two requests. Returns false if the thread was interrupted. */
+    public static boolean sleep(long nanos) {
         try {
-            TimeUnit.NANOSECONDS.sleep(pause.get().toNanos());
+            TimeUnit.NANOSECONDS.sleep(nanos);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -277,7 +276,7 @@ public final class ClusterClient implements AutoCloseable {
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
     private synchronized EventLoopGroup group() {
         if (group == null) {
-            group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-lines", true));
+            group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-network", true));
         }
         return group;
     }
@@ -295,6 +294,81 @@ public final class ClusterClient implements AutoCloseable {
         if (group != null) {
             group.shutdownGracefully(0, MAX_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
                     .awaitUninterruptibly(MAX_CLOSE.toMillis());
+        }
+    }
+
+    /** Result of a request to one node: either a response or a failure. */
+    public record CallResult<A>(Optional<A> response, Optional<FailedAttempt> failure) {
+
+        static <A> CallResult<A> succeeded(A response) {
+            return new CallResult<>(Optional.of(response), Optional.empty());
+        }
+
+        static <A> CallResult<A> failed(FailedAttempt failure) {
+            return new CallResult<>(Optional.empty(), Optional.of(failure));
+        }
+
+        /** Description of the failure; empty if there is a response. */
+        public String error() {
+            return failure.map(FailedAttempt::description).orElse("");
+        }
+
+        /** Returns the response, or throws the failure as a {@link StatusRuntimeException}. */
+        public A orThrow() {
+            return response.orElseThrow(() -> failure.orElseThrow().failure());
+        }
+    }
+
+    /** Exception for a request to which no endpoint responded. It was not executed, or changes nothing. */
+    public static final class ClusterUnavailableException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient List<FailedAttempt> attempts;
+
+        public ClusterUnavailableException(List<FailedAttempt> attempts) {
+            super("no node responded");
+            this.attempts = List.copyOf(attempts);
+            this.attempts.forEach(attempt -> addSuppressed(attempt.failure()));
+        }
+
+        /** The last attempt for each endpoint, in the order tried. */
+        public List<FailedAttempt> attempts() {
+            return attempts;
+        }
+
+        /** Whether a follower responded, but the leader was not reached. */
+        public boolean leaderNotReached() {
+            return attempts.stream().anyMatch(FailedAttempt::isNotLeader);
+        }
+
+        /** Whether a node responded that it knows no leader: the cluster has no quorum, or is still electing. */
+        public boolean hasNoLeader() {
+            return attempts.stream().anyMatch(FailedAttempt::hasNoLeader);
+        }
+    }
+
+    /** Exception for a change that was sent but not confirmed. It may have been made, or may still be made. */
+    public static final class OutcomeUnknownException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient FailedAttempt attempt;
+        private final boolean repeatable;
+
+        /** @param repeatable whether the same request may be sent again without a check */
+        OutcomeUnknownException(FailedAttempt attempt, boolean repeatable) {
+            super("the outcome is unknown", attempt.failure());
+            this.attempt = attempt;
+            this.repeatable = repeatable;
+        }
+
+        public FailedAttempt attempt() {
+            return attempt;
+        }
+
+        public boolean isRepeatable() {
+            return repeatable;
         }
     }
 }

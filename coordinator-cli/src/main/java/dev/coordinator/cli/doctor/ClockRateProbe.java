@@ -1,7 +1,7 @@
 package dev.coordinator.cli.doctor;
 
-import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -15,7 +15,6 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -56,7 +55,7 @@ final class ClockRateProbe {
         Optional<TimedStatus> first = readTime().flatMap(warm -> readTime());
         Optional<TimedStatus> last = first;
         while (last.isPresent() && last.get().beforeNanos - endNanos < 0) {
-            if (!slept(Math.min(endNanos - System.nanoTime(), READ_INTERVAL.toNanos()))) {
+            if (!ClusterClient.sleep(Math.min(endNanos - System.nanoTime(), READ_INTERVAL.toNanos()))) {
                 return Optional.empty();
             }
             long before = last.get().beforeNanos;
@@ -68,44 +67,34 @@ final class ClockRateProbe {
     /** The entry gets its time stamp after {@code beforeNanos}, and is applied before {@code afterNanos}. */
     private Optional<TimedStatus> readTime() {
         long before = System.nanoTime();
-        CallResult<?> moved = ask(
+        CallResult<?> barrier = callLeader(
                 PoolServiceGrpc.getListPoolsMethod(),
                 ListPoolsRequest.newBuilder()
                         .setPageSize(1)
                         .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
                         .build());
-        CallResult<StatusResponse> told = ask(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        return moved instanceof CallResult.Succeeded<?>
-                        && told instanceof CallResult.Succeeded<StatusResponse> succeeded
-                ? Optional.of(new TimedStatus(succeeded.response(), before, System.nanoTime()))
-                : Optional.empty();
+        CallResult<StatusResponse> statusResult =
+                callLeader(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        return barrier.response()
+                .flatMap(applied -> statusResult.response())
+                .map(status -> new TimedStatus(status, before, System.nanoTime()));
     }
 
-    private <Q, A> CallResult<A> ask(MethodDescriptor<Q, A> method, Q request) {
+    private <Q, A> CallResult<A> callLeader(MethodDescriptor<Q, A> method, Q request) {
         return cluster.callNode(leader, method, request, cluster.timeout());
     }
 
     private static Optional<ClockRateMeasurement> measurement(TimedStatus start, TimedStatus end) {
-        long least = end.beforeNanos - start.afterNanos;
-        if (!start.status.getNodeId().equals(end.status.getNodeId()) || least <= 0) {
+        long min = end.beforeNanos - start.afterNanos;
+        if (!start.status.getNodeId().equals(end.status.getNodeId()) || min <= 0) {
             return Optional.empty();
         }
         return Optional.of(new ClockRateMeasurement(
                 end.status.getNodeId(),
                 start.status.getTerm() == end.status.getTerm(),
                 Duration.ofMillis(end.status.getClusterTimeMs() - start.status.getClusterTimeMs()),
-                Duration.ofNanos(least),
+                Duration.ofNanos(min),
                 Duration.ofNanos(end.afterNanos - start.beforeNanos)));
-    }
-
-    private static boolean slept(long nanos) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     /**

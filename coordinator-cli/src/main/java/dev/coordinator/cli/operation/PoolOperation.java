@@ -1,12 +1,17 @@
 package dev.coordinator.cli.operation;
 
 import com.google.protobuf.MessageOrBuilder;
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.DeletePoolRequest;
+import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.Pool;
@@ -16,7 +21,8 @@ import dev.coordinator.v1.ResumeRequest;
 import dev.coordinator.v1.UncordonRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.concurrent.Callable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,19 +31,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Command that changes one pool on behalf of an operator. Those that are a single request are in this file. */
-public abstract class PoolOperation implements Callable<Integer> {
-
-    final CommandContext context;
+public abstract class PoolOperation extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
     String pool = "";
 
     @Mixin
-    final RequesterOptions author = new RequesterOptions();
-
-    PoolOperation(CommandContext context) {
-        this.context = context;
-    }
+    final RequesterOptions requester = new RequesterOptions();
 
     /** Sends a request that is safe to repeat, prints the response as text or JSON, and returns the exit status. */
     final <Q, A extends MessageOrBuilder> int run(MethodDescriptor<Q, A> method, Q request, Function<A, String> text) {
@@ -47,7 +47,7 @@ public abstract class PoolOperation implements Callable<Integer> {
     }
 
     final Pool fetchPool() {
-        return context.withCluster(cluster -> PoolLookup.fetch(cluster, pool));
+        return context.withCluster(cluster -> PoolQueries.fetch(cluster, pool));
     }
 
     /** The instance that takes over from a primary that is asked to stop, as far as the pool's state before tells. */
@@ -89,16 +89,12 @@ public abstract class PoolOperation implements Callable<Integer> {
         @Nullable
         private Duration length;
 
-        public PauseCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             PauseRequest.Builder request = PauseRequest.newBuilder()
                     .setPool(pool)
-                    .setRequestedBy(author.requestedBy(context))
-                    .setComment(author.comment());
+                    .setRequestedBy(requester.requestedBy(context))
+                    .setComment(requester.comment());
             if (length != null) {
                 request.setForMs(length.toMillis());
             }
@@ -129,18 +125,14 @@ public abstract class PoolOperation implements Callable<Integer> {
             })
     public static final class ResumeCommand extends PoolOperation {
 
-        public ResumeCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             return run(
                     PoolOperationsServiceGrpc.getResumeMethod(),
                     ResumeRequest.newBuilder()
                             .setPool(pool)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> "Automatic failover is resumed for " + pool + ". " + primary(response.getOutlook()));
         }
@@ -155,10 +147,6 @@ public abstract class PoolOperation implements Callable<Integer> {
             })
     public static final class CallOffCommand extends PoolOperation {
 
-        public CallOffCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             Pool before = fetchPool();
@@ -166,8 +154,8 @@ public abstract class PoolOperation implements Callable<Integer> {
                     PoolOperationsServiceGrpc.getCallOffHandoverMethod(),
                     CallOffHandoverRequest.newBuilder()
                             .setPool(pool)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> text(before, response.getOutlook()));
         }
@@ -203,17 +191,13 @@ public abstract class PoolOperation implements Callable<Integer> {
         @Nullable
         private Duration length;
 
-        public CordonCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             CordonRequest.Builder request = CordonRequest.newBuilder()
                     .setPool(pool)
                     .setInstanceId(instance)
-                    .setRequestedBy(author.requestedBy(context))
-                    .setComment(author.comment());
+                    .setRequestedBy(requester.requestedBy(context))
+                    .setComment(requester.comment());
             if (length != null) {
                 request.setForMs(length.toMillis());
             }
@@ -246,10 +230,6 @@ public abstract class PoolOperation implements Callable<Integer> {
         @Parameters(index = "1", paramLabel = "INSTANCE", description = "The instance.")
         private String instance = "";
 
-        public UncordonCommand(CommandContext context) {
-            super(context);
-        }
-
         @Override
         public Integer call() {
             return run(
@@ -257,10 +237,71 @@ public abstract class PoolOperation implements Callable<Integer> {
                     UncordonRequest.newBuilder()
                             .setPool(pool)
                             .setInstanceId(instance)
-                            .setRequestedBy(author.requestedBy(context))
-                            .setComment(author.comment())
+                            .setRequestedBy(requester.requestedBy(context))
+                            .setComment(requester.comment())
                             .build(),
                     response -> instance + " is no longer cordoned. " + primary(response.getOutlook()));
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a pool with its instances, settings and history.",
+                "Stop the instances first, because the next check-in creates the pool again. If the pool has a primary,",
+                "no lease is granted under this name until the primary's lease has ended.",
+            },
+            footer = {
+                "",
+                "  coordctl pool delete orders",
+            })
+    public static final class PoolDeleteCommand extends PoolOperation {
+
+        @Option(names = "--yes", description = "Do not ask for confirmation.")
+        private boolean yes;
+
+        @Override
+        public Integer call() {
+            DeletePoolResponse response;
+            try (ClusterClient cluster = context.clusterClient()) {
+                if (!yes && !context.confirm(warning(PoolQueries.fetch(cluster, pool)), pool)) {
+                    return ExitStatus.FAILED.code();
+                }
+                response = cluster.writeOnce(
+                        PoolOperationsServiceGrpc.getDeletePoolMethod(),
+                        DeletePoolRequest.newBuilder()
+                                .setPool(pool)
+                                .setRequestedBy(requester.requestedBy(context))
+                                .setComment(requester.comment())
+                                .build());
+            }
+            Outlook outlook = response.getOutlook();
+            context.printResult(
+                    response,
+                    pool + " is deleted."
+                            + (outlook.hasWithinMs()
+                                    ? " No lease is granted under this name for "
+                                            + HumanDuration.roughAtMost(outlook.getWithinMs())
+                                            + ", because the last primary may still use its lease."
+                                    : ""));
+            return 0;
+        }
+
+        private List<String> warning(Pool current) {
+            List<String> lines = new ArrayList<>();
+            lines.add("This deletes " + pool + " with "
+                    + Formats.count(Integer.toUnsignedLong(current.getInstances()), "instance") + " ("
+                    + current.getLive()
+                    + " live), its settings and its history.");
+            if (current.hasPrimary()) {
+                lines.add(current.getPrimary().getInstanceId()
+                        + " is the primary and is asked to stop. No lease is granted under this name for "
+                        + HumanDuration.roughAtMost(current.getLeaseRemainingMs()) + ", until its lease has ended.");
+            }
+            if (current.getLive() > 0) {
+                lines.add("Stop its instances first: the next check-in creates the pool again, with default settings.");
+            }
+            return lines;
         }
     }
 }

@@ -4,14 +4,11 @@ import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
-import dev.coordinator.cli.pool.PoolLookup;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TimestampText;
 import dev.coordinator.cli.watch.ResumableWatch;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -21,13 +18,10 @@ import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
-import io.grpc.Context;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
 /**
@@ -42,7 +36,7 @@ final class PrimaryMove {
     private static final Duration RETRY_FOR = Duration.ofMinutes(5);
 
     /** Sends the request and prints the response. */
-    interface Request {
+    interface MoveRequest {
         Outlook send(ClusterClient cluster, Pool before);
     }
 
@@ -56,7 +50,7 @@ final class PrimaryMove {
         this.context = context;
         this.cluster = cluster;
         this.pool = pool;
-        this.before = PoolLookup.fetch(cluster, pool);
+        this.before = PoolQueries.fetch(cluster, pool);
     }
 
     /** The pool before the move. */
@@ -69,7 +63,7 @@ final class PrimaryMove {
      *
      * @param options whether to wait for the result; otherwise the command is done when the request is accepted
      */
-    ExitStatus run(MoveOptions options, Request request) {
+    ExitStatus run(MoveOptions options, MoveRequest request) {
         String cursor = options.shouldWait() ? currentCursor() : "";
         Outlook outlook = request.send(cluster, before);
         if (options.shouldWait()) {
@@ -83,8 +77,8 @@ final class PrimaryMove {
     private String currentCursor() {
         CancellationSignal cancellation = new CancellationSignal();
         try {
-            ResumableWatch watch = pursuit(cancellation, "");
-            follow(watch, cancellation, message -> !message.hasSynced());
+            ResumableWatch watch = newWatch(cancellation, "");
+            watch.run(message -> !message.hasSynced());
             return watch.cursor();
         } finally {
             cancellation.finish();
@@ -100,29 +94,27 @@ final class PrimaryMove {
         return Duration.ofMillis(untilFree + 2 * settings.getLeaseTtlMs());
     }
 
-    private ExitStatus follow(String cursor, MoveProgress story, Duration expected) {
+    private ExitStatus follow(String cursor, MoveProgress progress, Duration expected) {
         CancellationSignal cancellation = new CancellationSignal();
         context.onInterrupt(cancellation::cancel);
         schedule(expected, () -> warnOfDelay(expected, cancellation));
-        Duration atMost = expected.plus(RETRY_FOR);
-        long endNanos = System.nanoTime() + atMost.toNanos();
-        schedule(atMost, cancellation::cancel);
+        Duration timeout = expected.plus(RETRY_FOR);
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        schedule(timeout, cancellation::cancel);
         try {
-            follow(pursuit(cancellation, cursor).resumed(), cancellation, message -> {
-                boolean isRead = !story.accept(message) || print(message);
-                return isRead && !story.isDone();
+            newWatch(cancellation, cursor).resumed().run(message -> {
+                boolean isRead = !progress.accept(message) || print(message);
+                return isRead && !progress.isDone();
             });
-            if (!story.isDone()) {
-                noteItContinues(story);
+            if (!progress.isDone()) {
+                printContinuationHint(progress);
                 return System.nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
-            if (!context.json()) {
-                context.printWrapped(story.summary(pool));
-            }
-            return story.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
-        } catch (ClusterUnavailableException silence) {
-            noteItContinues(story);
-            throw silence;
+            context.printUnlessJson(progress.summary(pool));
+            return progress.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
+        } catch (ClusterUnavailableException unavailable) {
+            printContinuationHint(progress);
+            throw unavailable;
         } finally {
             cancellation.finish();
         }
@@ -140,12 +132,12 @@ final class PrimaryMove {
         }
     }
 
-    private void noteItContinues(MoveProgress story) {
+    private void printContinuationHint(MoveProgress progress) {
         context.printNotice("coordctl: The operation continues. To see the result: coordctl history " + pool
-                + (story.hasVacated() ? "" : "; to cancel it: coordctl call-off " + pool));
+                + (progress.hasVacated() ? "" : "; to cancel it: coordctl call-off " + pool));
     }
 
-    private ResumableWatch pursuit(CancellationSignal cancellation, String cursor) {
+    private ResumableWatch newWatch(CancellationSignal cancellation, String cursor) {
         WatchRequest request =
                 WatchRequest.newBuilder().setPool(pool).setCursor(cursor).build();
         return new ResumableWatch(
@@ -156,28 +148,14 @@ final class PrimaryMove {
                 note -> context.printNotice("coordctl: " + SanitizedText.of(note)));
     }
 
-    private static void follow(
-            ResumableWatch watch, CancellationSignal cancellation, Predicate<WatchResponse> receiver) {
-        Context outer = cancellation.context().attach();
-        try {
-            watch.run(receiver);
-        } finally {
-            cancellation.context().detach(outer);
-        }
-    }
-
     private boolean print(WatchResponse message) {
-        if (context.json()) {
-            return context.print(MessageJson.line(message));
-        }
-        if (message.hasResync()) {
-            return context.printWrapped("Some changes were missed. The current state follows.");
-        }
-        Change change = message.getChange();
-        String when = TimestampText.of(change.getTime(), context.zone()) + "  ";
-        List<String> lines = context.screen()
-                .hanging(when, SanitizedText.of(PoolText.describe(change)), Style.of(change.getSeverity()));
-        return context.print(String.join("\n", lines));
+        return context.printEvent(() -> message, () -> {
+            if (message.hasResync()) {
+                context.printWrapped("Some changes were missed. The current state follows.");
+            } else {
+                context.print(PoolText.changeLines(message.getChange(), context.layout(), context.zone()));
+            }
+        });
     }
 
     /** "app-1 is asked to stop; then app-2 takes over." */
@@ -279,7 +257,6 @@ final class PrimaryMove {
             };
         }
 
-        /** The result of the move. */
         String summary(String pool) {
             boolean isWithAnother = hasMoved() && !hasMovedToTarget();
             return (isWithAnother ? "Not " + target + " but " : "") + outcome(pool);

@@ -1,13 +1,13 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.ReadOptions;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
-import dev.coordinator.cli.text.Words;
 import dev.coordinator.v1.Candidate;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.ExplainRequest;
@@ -15,7 +15,6 @@ import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.ForetoldChange;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,9 +31,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  coordctl explain orders",
         })
-public final class ExplainCommand implements Callable<Integer> {
-
-    private final CommandContext context;
+public final class ExplainCommand extends CliCommand {
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -42,23 +39,15 @@ public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     private final ReadOptions read = new ReadOptions();
 
-    public ExplainCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() {
-        ExplainResponse response = context.withCluster(cluster -> cluster.read(
+        ExplainResponse response = context.read(
                 PoolServiceGrpc.getExplainMethod(),
                 ExplainRequest.newBuilder()
                         .setPool(pool)
                         .setConsistency(read.consistency())
-                        .build()));
-        if (context.json()) {
-            context.printJson(response);
-        } else {
-            show(response);
-        }
+                        .build());
+        context.printResult(response, () -> show(response));
         return 0;
     }
 
@@ -77,11 +66,11 @@ public final class ExplainCommand implements Callable<Integer> {
                                     PoolText.describe(each.getChange()),
                                     Style.of(each.getChange().getSeverity())))
                     .of(response.getCourseList())
-                    .lines(context.screen()));
+                    .lines(context.layout()));
         }
         if (response.getCandidatesCount() > 0) {
             context.print("");
-            context.print(candidates(response).lines(context.screen()));
+            context.print(candidates(response).lines(context.layout()));
         }
     }
 
@@ -96,7 +85,7 @@ public final class ExplainCommand implements Callable<Integer> {
     public static Table candidates(ExplainResponse response) {
         return new Columns<Candidate>()
                 .add("CANDIDATE", Candidate::getInstanceId)
-                .add("WHY", each -> each.getText().isEmpty() ? Words.fromEnum(each.getVerdict()) : each.getText())
+                .add("WHY", each -> each.getText().isEmpty() ? Formats.fromEnum(each.getVerdict()) : each.getText())
                 .of(response.getCandidatesList());
     }
 }

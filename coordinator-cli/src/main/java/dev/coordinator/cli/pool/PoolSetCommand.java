@@ -1,16 +1,17 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Screen;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,11 +46,9 @@ import picocli.CommandLine.Parameters;
             "  coordctl pool set orders --check-in-interval 5s --lease-ttl 20s",
             "  coordctl pool set orders --failback --hold-down 10m",
         })
-public final class PoolSetCommand implements Callable<Integer> {
+public final class PoolSetCommand extends CliCommand {
 
     private static final int MAX_COMMENT_LENGTH = 256;
-
-    private final CommandContext context;
 
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -67,11 +65,7 @@ public final class PoolSetCommand implements Callable<Integer> {
     private boolean yes;
 
     @Mixin
-    private final RequesterOptions author = new RequesterOptions();
-
-    public PoolSetCommand(CommandContext context) {
-        this.context = context;
-    }
+    private final RequesterOptions requester = new RequesterOptions();
 
     @Override
     public Integer call() {
@@ -84,7 +78,7 @@ public final class PoolSetCommand implements Callable<Integer> {
             if (dryRun) {
                 return dryRun(cluster, settings);
             }
-            if (context.screen().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
+            if (context.layout().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
                 return ExitStatus.FAILED.code();
             }
             show(update(cluster, settings, false));
@@ -96,7 +90,7 @@ public final class PoolSetCommand implements Callable<Integer> {
         UpdatePoolSettingsRequest request = UpdatePoolSettingsRequest.newBuilder()
                 .setPool(pool)
                 .setSettings(settings)
-                .setRequestedBy(author.requestedBy(context))
+                .setRequestedBy(requester.requestedBy(context))
                 .setComment(comment(settings))
                 .setValidateOnly(validateOnly)
                 .build();
@@ -111,55 +105,53 @@ public final class PoolSetCommand implements Callable<Integer> {
      * is, and rejected.
      */
     private String comment(PoolSettings settings) {
-        String set = SettingsDescription.setValues(settings);
-        String words = author.comment();
-        if (words.isEmpty() || words.length() > MAX_COMMENT_LENGTH) {
-            return words.isEmpty() ? set : words;
+        String set = PoolText.givenSettings(settings);
+        String comment = requester.comment();
+        if (comment.isEmpty() || comment.length() > MAX_COMMENT_LENGTH) {
+            return comment.isEmpty() ? set : comment;
         }
         int room = MAX_COMMENT_LENGTH - set.length() - " ()".length();
-        return (words.length() <= room ? words : TextWidth.fit(words, room)) + " (" + set + ")";
+        return (comment.length() <= room ? comment : TextWidth.fit(comment, room)) + " (" + set + ")";
     }
 
     private int dryRun(ClusterClient cluster, PoolSettings settings) {
-        UpdatePoolSettingsResponse foreseen = update(cluster, settings, true);
-        if (context.json()) {
-            context.printJson(foreseen);
-        } else {
-            context.print(lines(preview(cluster, foreseen)));
-            warnings(foreseen).forEach(context::printNotice);
-        }
+        UpdatePoolSettingsResponse validated = update(cluster, settings, true);
+        context.printResult(validated, () -> {
+            context.print(lines(preview(cluster, validated)));
+            warnings(validated).forEach(context::printNotice);
+        });
         context.printNotice("Nothing was changed.");
         return 0;
     }
 
     /** Shows the operator the changes, and asks for confirmation if there are warnings. */
     private boolean isConfirmed(ClusterClient cluster, PoolSettings settings) {
-        UpdatePoolSettingsResponse foreseen = update(cluster, settings, true);
-        List<String> lines = new ArrayList<>(lines(preview(cluster, foreseen)));
-        if (foreseen.getWarningsCount() == 0 || yes) {
+        UpdatePoolSettingsResponse validated = update(cluster, settings, true);
+        List<String> lines = new ArrayList<>(lines(preview(cluster, validated)));
+        if (validated.getWarningsCount() == 0 || yes) {
             lines.forEach(context::printNotice);
             return true;
         }
-        warnings(foreseen).forEach(warning -> lines.addAll(wrapped(warning)));
+        warnings(validated).forEach(warning -> lines.addAll(wrapped(warning)));
         return context.confirm(lines, pool);
     }
 
-    private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse foreseen) {
+    private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse validated) {
         Optional<Pool> before = before(cluster);
         PoolSettings unset = before.isPresent()
                 ? PoolSettings.getDefaultInstance()
                 : update(cluster, PoolSettings.getDefaultInstance(), true).getSettings();
-        return new SettingsPreview(before, unset, foreseen.getSettings());
+        return new SettingsPreview(before, unset, validated.getSettings());
     }
 
     private Optional<Pool> before(ClusterClient cluster) {
         try {
-            return Optional.of(PoolLookup.fetch(cluster, pool));
-        } catch (StatusRuntimeException refusal) {
-            if (refusal.getStatus().getCode() == Status.Code.NOT_FOUND) {
+            return Optional.of(PoolQueries.fetch(cluster, pool));
+        } catch (StatusRuntimeException rejection) {
+            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
             }
-            throw refusal;
+            throw rejection;
         }
     }
 
@@ -170,14 +162,14 @@ public final class PoolSetCommand implements Callable<Integer> {
         if (changes.isEmpty()) {
             lines.add("These settings have these values already.");
         } else {
-            lines.addAll(changes.lines(new Screen(context.screen().columns(), false)));
+            lines.addAll(changes.lines(new TextLayout(context.layout().columns(), false)));
         }
         preview.consequences().forEach(sentence -> lines.addAll(wrapped(sentence)));
         return lines;
     }
 
     private List<String> wrapped(String sentence) {
-        return TextWidth.wrap(sentence, context.screen().columns().orElse(Integer.MAX_VALUE));
+        return TextWidth.wrap(sentence, context.layout().columns().orElse(Integer.MAX_VALUE));
     }
 
     private static List<String> warnings(UpdatePoolSettingsResponse response) {
@@ -187,14 +179,12 @@ public final class PoolSetCommand implements Callable<Integer> {
     }
 
     private void show(UpdatePoolSettingsResponse response) {
-        if (context.json()) {
-            context.printJson(response);
-            return;
-        }
-        KeyValueList list = new KeyValueList().add("Pool", pool);
-        SettingsDescription.add(list, response.getSettings());
-        context.print(list.lines(context.screen()));
-        warnings(response).forEach(context::printNotice);
+        context.printResult(response, () -> {
+            KeyValueList list = new KeyValueList().add("Pool", pool);
+            PoolText.addSettings(list, response.getSettings());
+            context.print(list.lines(context.layout()));
+            warnings(response).forEach(context::printNotice);
+        });
     }
 
     /** Options for all settings of a pool. The cluster validates the values and knows the defaults. */
@@ -318,9 +308,9 @@ public final class PoolSetCommand implements Callable<Integer> {
 
         /** Table of the settings that change, including those that depend on another setting. */
         Table changes() {
-            Map<String, String> old = SettingsDescription.of(now);
+            Map<String, String> old = PoolText.settingValues(now);
             Table table = new Table("SETTING", before.isPresent() ? "NOW" : "DEFAULT", "NEW");
-            SettingsDescription.of(then).forEach((name, value) -> {
+            PoolText.settingValues(then).forEach((name, value) -> {
                 if (!value.equals(old.get(name))) {
                     table.add(List.of(Cell.of(name), Cell.of(String.valueOf(old.get(name))), Cell.of(value)));
                 }

@@ -1,18 +1,24 @@
 package dev.coordinator.cli.pool;
 
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.cli.text.KeyValueList;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.TimestampText;
-import dev.coordinator.cli.text.Words;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.Change;
+import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
-import dev.coordinator.v1.ScheduledSwitchover;
 import dev.coordinator.v1.Suspension;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,17 +26,19 @@ import java.util.stream.Stream;
 /** Text of a pool and of its parts, for tables, descriptions and messages. */
 public final class PoolText {
 
+    private static final String RANKING_INDENT = " ".repeat("2026-03-01T12:00:00  ".length());
+
     private PoolText() {}
 
     /** What the node found: "no successor; paused". Without findings the state: "held". */
     public static String summary(Pool pool) {
         String titles = listed(pool).map(Finding::getTitle).collect(Collectors.joining("; "));
-        return titles.isEmpty() ? Words.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : "") : titles;
+        return titles.isEmpty() ? Formats.fromEnum(pool.getState()) + (pool.getPaused() ? " (paused)" : "") : titles;
     }
 
     /** The most urgent part of the summary. */
     public static String mostUrgent(Pool pool) {
-        return listed(pool).findFirst().map(Finding::getTitle).orElseGet(() -> Words.fromEnum(pool.getState()));
+        return listed(pool).findFirst().map(Finding::getTitle).orElseGet(() -> Formats.fromEnum(pool.getState()));
     }
 
     /** The lower, the more urgent; for sorting. Nodes of older releases report no findings, only the state. */
@@ -54,10 +62,10 @@ public final class PoolText {
 
     /** Details for display next to the state: "app-1, epoch 17, 1m 32s of the lease left". */
     public static String sentence(Pool pool) {
-        return who(pool) + (pool.getPaused() ? " (paused)" : "");
+        return holder(pool) + (pool.getPaused() ? " (paused)" : "");
     }
 
-    private static String who(Pool pool) {
+    private static String holder(Pool pool) {
         if (pool.hasPrimary()) {
             return pool.getPrimary().getInstanceId() + ", epoch "
                     + pool.getPrimary().getEpoch() + ", " + HumanDuration.rough(pool.getLeaseRemainingMs())
@@ -87,7 +95,7 @@ public final class PoolText {
         String holder = alarm.getHolder().isEmpty() ? "no instance" : alarm.getHolder();
         return alarm.getInstanceId() + " (" + incarnation(alarm.getIncarnation(), alarm.getAddress())
                 + ") claimed epoch " + Long.toUnsignedString(alarm.getEpoch()) + " while " + holder + " was primary, "
-                + TimestampText.of(alarm.getTime(), zone);
+                + Formats.timestamp(alarm.getTime(), zone);
     }
 
     /** "incarnation 7 at 10.0.0.3:80". */
@@ -114,45 +122,69 @@ public final class PoolText {
         return "by " + suspension.getActor() + comment + "; " + until;
     }
 
-    /** Text of a scheduled switchover. */
-    public static final class ScheduledSwitchoverText {
-
-        private ScheduledSwitchoverText() {}
-
-        /** "A switchover to app-2 is scheduled for 2026-03-01T22:30:00, in 8h 12m." */
-        public static String sentence(ScheduledSwitchover scheduled, ZoneId zone) {
-            return "A switchover" + to(scheduled) + " is scheduled for " + when(scheduled, zone) + ".";
-        }
-
-        /** "The switchover to app-2 that alice@laptop had scheduled for 2026-03-01T22:30:00 is cancelled." */
-        public static String cancelled(ScheduledSwitchover scheduled, ZoneId zone) {
-            return "The switchover" + to(scheduled) + " that " + scheduled.getActor() + " had scheduled for "
-                    + TimestampText.of(scheduled.getAt(), zone) + " is cancelled.";
-        }
-
-        private static String to(ScheduledSwitchover scheduled) {
-            return scheduled.getTo().isEmpty() ? "" : " to " + scheduled.getTo();
-        }
-
-        private static String when(ScheduledSwitchover scheduled, ZoneId zone) {
-            return TimestampText.of(scheduled.getAt(), zone) + ", in "
-                    + HumanDuration.roughAtMost(scheduled.getRemainingMs());
-        }
-    }
-
     /** The node's description of a change. Nodes of older releases send none: "granted from app-1 to app-2". */
     public static String describe(Change change) {
         if (!change.getText().isEmpty()) {
             return change.getText();
         }
         String from = change.getFrom().isEmpty() ? "" : " from " + change.getFrom();
-        return Words.fromEnum(change.getKind()) + from + (change.getTo().isEmpty() ? "" : " to " + change.getTo());
+        return Formats.fromEnum(change.getKind()) + from + (change.getTo().isEmpty() ? "" : " to " + change.getTo());
     }
 
     /** "app-2 (chosen), app-3 (lower priority)". */
     static String ranking(Change change) {
         return change.getCandidatesList().stream()
-                .map(each -> each.getInstanceId() + " (" + Words.fromEnum(each.getVerdict()) + ")")
+                .map(each -> each.getInstanceId() + " (" + Formats.fromEnum(each.getVerdict()) + ")")
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Time and description of a change: one line, more if the terminal is narrow. */
+    public static List<String> changeLines(Change change, TextLayout layout, ZoneId zone) {
+        return layout.hanging(
+                Formats.timestamp(change.getTime(), zone) + "  ",
+                SanitizedText.of(describe(change)),
+                Style.of(change.getSeverity()));
+    }
+
+    /** A change with the ranking below it: for grants, or with {@code everyRanking} for each change that has one. */
+    public static List<String> historyLines(Change change, TextLayout layout, ZoneId zone, boolean everyRanking) {
+        List<String> lines = new ArrayList<>(changeLines(change, layout, zone));
+        if ((everyRanking || change.getKind() == ChangeKind.CHANGE_KIND_GRANTED) && change.getCandidatesCount() > 0) {
+            lines.addAll(layout.hanging(RANKING_INDENT, SanitizedText.of("ranking: " + ranking(change)), Style.PLAIN));
+        }
+        return lines;
+    }
+
+    public static void addSettings(KeyValueList list, PoolSettings settings) {
+        settingValues(settings).forEach(list::add);
+    }
+
+    /** The settings' values by name, in a fixed order. */
+    static Map<String, String> settingValues(PoolSettings settings) {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("check-in-interval", HumanDuration.exact(settings.getCheckInIntervalMs()));
+        values.put("lease-ttl", HumanDuration.exact(settings.getLeaseTtlMs()));
+        values.put("safety-margin", HumanDuration.exact(settings.getSafetyMarginMs()));
+        values.put("retention", HumanDuration.exact(settings.getRetentionMs()));
+        values.put("flap-window", HumanDuration.exact(settings.getFlapWindowMs()));
+        values.put("min-candidates", Integer.toString(settings.getMinCandidates()));
+        values.put("bootstrap-wait", bootstrapWait(settings));
+        values.put("drain-timeout", HumanDuration.exact(settings.getDrainTimeoutMs()));
+        values.put("failback", settings.getFailback() ? "yes" : "no");
+        values.put("hold-down", HumanDuration.exact(settings.getHoldDownMs()));
+        return values;
+    }
+
+    /** The settings that have a value, on one line: {@code lease-ttl 20s, failback yes}. */
+    static String givenSettings(PoolSettings settings) {
+        Map<String, String> values = settingValues(settings);
+        return settings.getAllFields().keySet().stream()
+                .map(field -> field.getName().replaceFirst("_ms$", "").replace('_', '-'))
+                .map(name -> name + " " + values.get(name))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String bootstrapWait(PoolSettings settings) {
+        return settings.getBootstrapWaitMs() == 0 ? "0 (no limit)" : HumanDuration.exact(settings.getBootstrapWaitMs());
     }
 }

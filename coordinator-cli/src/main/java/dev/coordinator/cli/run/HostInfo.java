@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ final class HostInfo {
 
     private HostInfo() {}
 
-    /** Requires the tools of the guard script, and a clock that counts suspensions of the machine. */
+    /** Requires the tools of the watchdog script, and a clock that counts suspensions of the machine. */
     static void requireTools(String path) {
         if (!Files.isReadable(Path.of("/proc/uptime"))) {
             throw new RunRejectedException(

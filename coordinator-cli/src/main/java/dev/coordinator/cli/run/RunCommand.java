@@ -1,9 +1,10 @@
 package dev.coordinator.cli.run;
 
-import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.cli.run.TokenFileWriter.TokenFileConfig;
@@ -17,12 +18,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,11 +62,9 @@ import picocli.CommandLine.Parameters;
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
         })
-public final class RunCommand implements Callable<Integer> {
+public final class RunCommand extends CliCommand {
 
     private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
-
-    private final CommandContext context;
 
     @Option(names = "--pool", order = 1, required = true, paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -106,17 +103,13 @@ public final class RunCommand implements Callable<Integer> {
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
-    public RunCommand(CommandContext context) {
-        this.context = context;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         try {
             return run();
-        } catch (RunRejectedException refused) {
-            context.printError(String.valueOf(refused.getMessage()));
-            return refused.status();
+        } catch (RunRejectedException rejected) {
+            context.printError(String.valueOf(rejected.getMessage()));
+            return rejected.status();
         }
     }
 
@@ -131,14 +124,14 @@ public final class RunCommand implements Callable<Integer> {
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
         Optional<HealthChecker> healthChecker = options.health(environment, this::report);
-        RunConfig runConfig = plan(environment);
+        RunConfig runConfig = runConfig(environment);
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, HostInfo.name(), this::report)) {
             return new RunExecution(context, member, directory, healthChecker, token, this::report)
                     .execute(runConfig.withProgramLock(directory.programLock()));
         }
     }
 
-    private RunConfig plan(Map<String, String> environment) {
+    private RunConfig runConfig(Map<String, String> environment) {
         return new RunConfig(
                 new ProcessSpec(command, environment, options.stopSignal(), options.input()),
                 options.onPrimary(environment),
@@ -147,7 +140,7 @@ public final class RunCommand implements Callable<Integer> {
                 options.restarts(RandomGenerator.getDefault()),
                 budget(),
                 Path.of(""),
-                context.screen().columns().isPresent());
+                context.layout().columns().isPresent());
     }
 
     private StopTimeBudget budget() {
@@ -184,12 +177,7 @@ public final class RunCommand implements Callable<Integer> {
 
     /** Time stamp in the format of 'join'; empty for the journal, which adds its own. */
     private String time() {
-        if (isJournal()) {
-            return "";
-        }
-        DateTimeFormatter format = DateTimeFormatter.ofPattern(
-                context.screen().columns().isPresent() ? "HH:mm:ss.SSS" : "yyyy-MM-dd'T'HH:mm:ss.SSS");
-        return format.format(Instant.now().atZone(context.zone())) + " ";
+        return isJournal() ? "" : context.layout().logTime(ZonedDateTime.now(context.zone())) + " ";
     }
 
     /** Whether standard error is connected to the journal: systemd passes its device and inode as DEVICE:INODE. */
@@ -202,6 +190,28 @@ public final class RunCommand implements Callable<Integer> {
                             .equals("socket:[" + stream.substring(stream.indexOf(':') + 1) + "]");
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Exception when the program can't be run; the message says why and what to do. */
+    static final class RunRejectedException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        private final int status;
+
+        RunRejectedException(ExitStatus status, String message) {
+            this(status.code(), message);
+        }
+
+        RunRejectedException(int status, String message) {
+            super(message);
+            this.status = status;
+        }
+
+        /** Exit status of coordctl. */
+        int status() {
+            return status;
         }
     }
 }

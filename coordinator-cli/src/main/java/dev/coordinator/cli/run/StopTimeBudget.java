@@ -1,5 +1,8 @@
 package dev.coordinator.cli.run;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import dev.coordinator.cli.text.HumanDuration;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,14 +68,14 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
             Duration stop = asked.orElse(DEFAULT);
             return new StopTimeBudget(stop, stop, true);
         }
-        Duration most = leaseSettings.get().maxStopTime();
-        if (most.isNegative() || most.isZero()) {
+        Duration max = leaseSettings.get().maxStopTime();
+        if (max.isNegative() || max.isZero()) {
             throw new IllegalArgumentException("the pool's lease is too short to run a program: half of lease_ttl -"
                     + " safety_margin - check_in_interval must be above " + exact(RESERVE) + ", with "
                     + leaseSettings.get().describe());
         }
-        if (asked.filter(stop -> stop.compareTo(most) > 0).isPresent()) {
-            throw new IllegalArgumentException("--stop-timeout must be at most " + exact(most) + ", was "
+        if (asked.filter(stop -> stop.compareTo(max) > 0).isPresent()) {
+            throw new IllegalArgumentException("--stop-timeout must be at most " + exact(max) + ", was "
                     + exact(asked.get()) + ": half of lease_ttl - safety_margin - check_in_interval, less "
                     + exact(RESERVE) + " for KILL; the pool has "
                     + leaseSettings.get().describe());
@@ -80,21 +83,16 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
         if (asked.isPresent()) {
             return new StopTimeBudget(asked.get());
         }
-        Duration stop = shorter(DEFAULT, most);
+        Duration stop = min(DEFAULT, max);
         Duration margin = leaseSettings.get().margin();
-        return new StopTimeBudget(
-                stop, shorter(stop, margin.compareTo(MIN_BEFORE_LEASE_END) < 0 ? MIN_BEFORE_LEASE_END : margin));
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+        return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
     }
 
     /** Reduces the time to a third of a lease, if settings were unknown or have changed. */
     StopTimeBudget cappedFor(Duration lease) {
         Duration third = lease.dividedBy(3).minus(RESERVE);
-        Duration most = third.isNegative() ? Duration.ZERO : third;
-        return stop.compareTo(most) <= 0 ? this : new StopTimeBudget(most, shorter(beforeLeaseEnd, most), provisional);
+        Duration max = third.isNegative() ? Duration.ZERO : third;
+        return stop.compareTo(max) <= 0 ? this : new StopTimeBudget(max, min(beforeLeaseEnd, max), provisional);
     }
 
     /**
@@ -140,7 +138,7 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
      * Deadlines at which a program is asked to stop, and killed, unless its lease is renewed before.
      *
      * @param stopAt in hundredths of a second of {@link UptimeClock}
-     * @param killAt in the same unit; not before {@code term}
+     * @param killAt in the same unit; not before {@code stopAt}
      */
     record StopDeadlines(long stopAt, long killAt) {
 
@@ -152,10 +150,6 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
 
         boolean isTimeToStop(long now) {
             return now >= stopAt;
-        }
-
-        boolean isTimeToKill(long now) {
-            return now >= killAt;
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -46,12 +47,31 @@ record ClusterSnapshot(
             pools = List.copyOf(pools);
         }
 
-        static PoolListing unread(TimePoint now, String trouble) {
-            return new PoolListing(List.of(), false, new DataSource("", now, trouble, false));
+        static PoolListing unread(TimePoint now, String reason) {
+            return new PoolListing(List.of(), false, new DataSource("", now, reason, false));
         }
 
-        PoolListing markStale(String trouble) {
-            return new PoolListing(pools, truncated, dataSource.markStale(trouble));
+        PoolListing markStale(String reason) {
+            return new PoolListing(pools, truncated, dataSource.markStale(reason));
+        }
+
+        /** The pools that match the filter, in the selected order, extrapolated to the present. */
+        List<Pool> visible(ViewState view, TimePoint now) {
+            Comparator<Pool> order = view.sortOrder().comparator();
+            return pools.stream()
+                    .filter(pool -> matches(pool, view.filter().toLowerCase(Locale.ROOT)))
+                    .map(pool -> dataSource.extrapolate(pool, now))
+                    .sorted(view.reversed() ? order.reversed() : order)
+                    .toList();
+        }
+
+        private static boolean matches(Pool pool, String filter) {
+            return filter.isEmpty()
+                    || pool.getName().toLowerCase(Locale.ROOT).contains(filter)
+                    || pool.getPrimary()
+                            .getInstanceId()
+                            .toLowerCase(Locale.ROOT)
+                            .contains(filter);
         }
     }
 
@@ -79,8 +99,8 @@ record ClusterSnapshot(
             return new PoolDetails(name, Optional.empty(), List.of(), false, List.of(), dataSource);
         }
 
-        PoolDetails markStale(String trouble) {
-            return new PoolDetails(name, pool, instances, truncated, changes, dataSource.markStale(trouble));
+        PoolDetails markStale(String reason) {
+            return new PoolDetails(name, pool, instances, truncated, changes, dataSource.markStale(reason));
         }
     }
 
@@ -144,13 +164,13 @@ record ClusterSnapshot(
         }
 
         /** Data of a node that could not reach a quorum. */
-        static DataSource stale(String node, TimePoint when, String trouble) {
-            return new DataSource(node, when, trouble, true);
+        static DataSource stale(String node, TimePoint when, String reason) {
+            return new DataSource(node, when, reason, true);
         }
 
         /** The same data, marked as stale because newer data could not be read. */
-        DataSource markStale(String newTrouble) {
-            return new DataSource(node, time, newTrouble, false);
+        DataSource markStale(String reason) {
+            return new DataSource(node, time, reason, false);
         }
 
         boolean isStale() {
@@ -163,6 +183,18 @@ record ClusterSnapshot(
          */
         long millisUntil(TimePoint now) {
             return isStale() ? 0 : now.millisSince(time);
+        }
+
+        Pool extrapolate(Pool pool, TimePoint now) {
+            return pool.toBuilder()
+                    .setLeaseRemainingMs(Math.max(0, pool.getLeaseRemainingMs() - millisUntil(now)))
+                    .build();
+        }
+
+        Instance extrapolate(Instance instance, TimePoint now) {
+            return instance.toBuilder()
+                    .setLastCheckInAgoMs(instance.getLastCheckInAgoMs() + millisUntil(now))
+                    .build();
         }
     }
 

@@ -8,8 +8,8 @@ import com.google.rpc.ErrorInfo;
 import dev.coordinator.cli.FakeNode;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ErrorDetails;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
@@ -351,7 +351,7 @@ final class AgentTest {
                 Optional.empty(),
                 Optional.of(new TcpListenAddress("127.0.0.1", 0)));
         return opened(Agent.start(
-                new Agent.Upstream(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
+                new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
                 listenAddresses,
                 told::add));
     }

@@ -2,6 +2,7 @@ package dev.coordinator.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.connection.FailedAttempt.SocketErrors;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -62,9 +63,7 @@ final class SocketErrorsTest {
         try (ClusterClient clusterClient = new ClusterClient(List.of(endpoint), timeout)) {
             CallResult<?> callResult = clusterClient.callNode(
                     endpoint, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
-            return callResult instanceof CallResult.Failed<?> failed
-                    ? failed.failedAttempt().description()
-                    : "answered";
+            return callResult.failure().map(FailedAttempt::description).orElse("answered");
         }
     }
 }

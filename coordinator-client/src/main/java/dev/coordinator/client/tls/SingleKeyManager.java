@@ -1,5 +1,6 @@
 package dev.coordinator.client.tls;
 
+import dev.coordinator.client.tls.PemFileContents.PemCertificates;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -112,9 +113,9 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                     return new KeyAndChain(chain, pair);
                 }
             } catch (GeneralSecurityException | IllegalArgumentException ofAnotherKind) {
-                throw notThePair(own, ofAnotherKind);
+                throw mismatch(own, ofAnotherKind);
             }
-            throw notThePair(own, null);
+            throw mismatch(own, null);
         }
 
         private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
@@ -133,7 +134,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
             return signature.verify(signed);
         }
 
-        private static IllegalArgumentException notThePair(ClientTls.Own own, @Nullable Exception reason) {
+        private static IllegalArgumentException mismatch(ClientTls.Own own, @Nullable Exception reason) {
             return new IllegalArgumentException(
                     own.key() + ": this key doesn't belong to the certificate in " + own.certificate(), reason);
         }
@@ -141,7 +142,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         /** Omits the key, which is secret. */
         @Override
         public String toString() {
-            return "OwnIdentity[" + chain.get(0).getSubjectX500Principal() + "]";
+            return "KeyAndChain[" + chain.get(0).getSubjectX500Principal() + "]";
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.text;
 
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,17 +13,17 @@ import java.util.OptionalInt;
  * @param columns width of the terminal; empty if the output is not a terminal: then nothing is cut or wrapped
  * @param colours whether to use colours
  */
-public record Screen(OptionalInt columns, boolean colours) {
+public record TextLayout(OptionalInt columns, boolean colours) {
 
     /** Text is not wrapped to fewer columns than this; then the terminal wraps it. */
     private static final int MIN_COLUMNS = 12;
 
     /** Output to a file or a pipe. */
-    public static final Screen NONE = new Screen(OptionalInt.empty(), false);
+    public static final TextLayout NONE = new TextLayout(OptionalInt.empty(), false);
 
     /** A terminal of this width, with colours unless the environment disables them (see no-color.org). */
-    public static Screen terminal(int columns, Map<String, String> environment) {
-        return new Screen(OptionalInt.of(columns), coloursWanted(environment));
+    public static TextLayout terminal(int columns, Map<String, String> environment) {
+        return new TextLayout(OptionalInt.of(columns), coloursWanted(environment));
     }
 
     /** False if the environment disables colours. */
@@ -70,5 +72,11 @@ public record Screen(OptionalInt columns, boolean colours) {
 
     public String style(Style style, String text) {
         return colours ? style.on(text) : text;
+    }
+
+    /** Start of a log line: the time with milliseconds; on a terminal without the date. */
+    public String logTime(ZonedDateTime time) {
+        String pattern = columns.isPresent() ? "HH:mm:ss.SSS" : "yyyy-MM-dd'T'HH:mm:ss.SSS";
+        return DateTimeFormatter.ofPattern(pattern).format(time);
     }
 }
