@@ -2,7 +2,9 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
+import com.google.rpc.RetryInfo;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.AddNodeResponse;
@@ -45,6 +47,24 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
         golden.replace("(stderr:   127\\S+: .*\n)+", "stderr:   NODES AND REASONS\n");
 
         golden.check(4, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "1s"));
+    }
+
+    @Test
+    void noRoundStartsJustBeforeTheTimeout() {
+        one.refuses(
+                PoolOperationsServiceGrpc.getPauseMethod(),
+                FakeNode.refusal(
+                        Code.UNAVAILABLE,
+                        "no leader",
+                        FakeNode.reason("NO_LEADER"),
+                        RetryInfo.newBuilder()
+                                .setRetryDelay(Durations.fromMillis(9_800))
+                                .build()));
+
+        Result result = cli.run("pause", "orders", "--endpoints", one.address(), "--timeout", "10s");
+
+        assertThat(result.status()).isEqualTo(4);
+        assertThat(one.requests(PauseRequest.class)).hasSize(1);
     }
 
     /** A node that has left is unknown to the next one that is asked to remove it. */

@@ -41,6 +41,9 @@ public final class ClusterClient implements AutoCloseable {
     private static final long MIN_SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Duration MAX_CLOSE = Duration.ofMillis(200);
 
+    /** A shorter round would probably time out, and leave the outcome of a change unknown. */
+    private static final Duration MIN_ROUND = Duration.ofMillis(200);
+
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final Supplier<ChannelCredentials> credentials;
@@ -234,7 +237,7 @@ public final class ClusterClient implements AutoCloseable {
                         .orElse(ROUND_INTERVAL))
                 .min(Duration::compareTo);
         return pause.map(Duration::toNanos)
-                .filter(nanos -> nanos < endNanos - System.nanoTime())
+                .filter(nanos -> nanos + MIN_ROUND.toNanos() < endNanos - System.nanoTime())
                 .map(ClusterClient::sleep)
                 .orElse(false);
     }
