@@ -144,7 +144,8 @@ final class ProcessEnvironment {
      */
     private static String userAtHost() {
         String user = System.getProperty("user.name", "");
-        return (user.isEmpty() ? "someone" : user)
+        // Java reports "?" for a user without an entry in /etc/passwd, as in containers.
+        return (user.isEmpty() || user.equals("?") ? "someone" : user)
                 + hostName().map(host -> "@" + host).orElse("");
     }
 

@@ -92,7 +92,7 @@ public record QuorumStatus(
         if (hasQuorum()) {
             return cluster + leader + " is the leader in term " + term + "; " + answered + ".";
         }
-        return cluster + (leader.isEmpty() ? "there is no leader" : "no quorum: no majority follows " + leader) + "; "
+        return cluster + (leader.isEmpty() ? "there is no leader" : "no quorum confirmed for leader " + leader) + "; "
                 + answered + ".";
     }
 }
