@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,16 +30,17 @@ final class SourceRulesTest {
         assertThat(SourceRules.describedPackages(SOURCES)).isEmpty();
     }
 
-    /** So that a search for a class finds exactly one. Nested types may have general names, such as Kind. */
+    /** So that a search for a class finds exactly one. */
     @Test
-    void namesOfTopLevelTypesAreUnique() {
-        assertThat(SOURCES.stream()
-                        .filter(source -> !source.isTest() && !source.isPackageInfo())
-                        .collect(groupingBy(
-                                source -> Path.of(source.path()).getFileName().toString(), counting()))
-                        .entrySet())
-                .filteredOn(name -> name.getValue() > 1)
-                .isEmpty();
+    void namesOfTypesAreUnique() {
+        Pattern declaration = Pattern.compile("(?m)^ *(?:[a-z-]+ )*(?:class|record|enum|@?interface) ([A-Z]\\w*)");
+        Map<String, Long> counts = SOURCES.stream()
+                .filter(source -> !source.isTest())
+                .flatMap(source -> declaration.matcher(source.text()).results())
+                .collect(groupingBy(match -> match.group(1), counting()));
+
+        // The glossary has one word for this case of CommandResult and of MembershipResult.
+        assertThat(counts.entrySet()).filteredOn(name -> name.getValue() > 1).containsOnly(Map.entry("Rejected", 2L));
     }
 
     @Test

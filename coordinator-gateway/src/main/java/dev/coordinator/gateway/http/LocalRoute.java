@@ -11,10 +11,10 @@ import java.util.function.Consumer;
  *
  * @param path without variables: {@code /metrics}
  */
-public record LocalRoute(String path, Source source, Guard guard) {
+public record LocalRoute(String path, PageSource source, Guard guard) {
 
     /** Creates a route that is open to all clients. */
-    public LocalRoute(String path, Source source) {
+    public LocalRoute(String path, PageSource source) {
         this(path, source, headers -> Optional.empty());
     }
 
@@ -36,7 +36,7 @@ public record LocalRoute(String path, Source source, Guard guard) {
 
     /** Source of the page of a route. */
     @FunctionalInterface
-    public interface Source {
+    public interface PageSource {
         /**
          * Provides the page, at once or later, from any thread, once. Called in an event loop; must not block.
          *
