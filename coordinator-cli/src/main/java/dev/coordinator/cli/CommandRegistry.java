@@ -77,7 +77,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class CommandRegistry {
 
-    private static final Set<String> FOR_ALL = Set.of("help", "-h", "--help");
+    private static final Set<String> HELP_ARGUMENTS = Set.of("help", "-h", "--help");
 
     private static final String YES = "--yes";
 
@@ -165,7 +165,7 @@ final class CommandRegistry {
      */
     boolean addNamed(CommandLine root, String... arguments) {
         List<String> given = Arrays.asList(arguments);
-        if (Stream.of(arguments).anyMatch(FOR_ALL::contains)
+        if (Stream.of(arguments).anyMatch(HELP_ARGUMENTS::contains)
                 || factories.keySet().stream().noneMatch(given::contains)) {
             return false;
         }

@@ -51,11 +51,11 @@ final class ManualPageWriter {
     public record ManualPage(String name, String source) {
 
         /** Width that keeps every synopsis on one line. */
-        private static final int UNBROKEN = 10_000;
+        private static final int NO_WRAP_WIDTH = 10_000;
 
         /** Creates the pages of a command and its subcommands, without hidden ones. */
         public static Stream<ManualPage> all(CommandLine command, String version) {
-            command.setUsageHelpWidth(UNBROKEN);
+            command.setUsageHelpWidth(NO_WRAP_WIDTH);
             return Stream.concat(
                     Stream.of(of(command, version)), visible(command).flatMap(below -> all(below, version)));
         }

@@ -126,9 +126,9 @@ class BenchIT {
         ClusterFixture.signal("TERM", bench.pid());
 
         int status = bench.waitFor();
-        String said = Files.readString(cluster.file("bench.log"));
-        assertThat(status).as(said).isEqualTo(143);
-        assertThat(said).isNotBlank().doesNotContain("Exception");
+        String output = Files.readString(cluster.file("bench.log"));
+        assertThat(status).as(output).isEqualTo(143);
+        assertThat(output).isNotBlank().doesNotContain("Exception");
         leavesNothing();
     }
 

@@ -250,13 +250,13 @@ class EveryCommandIT {
 
     private void judge(TerminalResult seen, int status, String pattern, String... command) throws IOException {
         String line = String.join(" ", command);
-        String said = "$ coordctl " + line + "\n" + String.join("\n", seen.lines()) + "\n(" + seen.status() + ")\n\n";
-        Files.writeString(SEEN, said, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        String output = "$ coordctl " + line + "\n" + String.join("\n", seen.lines()) + "\n(" + seen.status() + ")\n\n";
+        Files.writeString(SEEN, output, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         known.stream()
                 .filter(name -> (line + " ").startsWith(name + " ") && !line.endsWith("--help"))
                 .max(Comparator.comparingInt(String::length))
                 .ifPresent(tried::add);
-        softly.assertThat(seen.status()).as(said).isEqualTo(status);
-        softly.assertThat(seen.text()).as(said).containsPattern(pattern);
+        softly.assertThat(seen.status()).as(output).isEqualTo(status);
+        softly.assertThat(seen.text()).as(output).containsPattern(pattern);
     }
 }

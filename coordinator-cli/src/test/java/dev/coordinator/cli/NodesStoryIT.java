@@ -100,8 +100,8 @@ class NodesStoryIT {
     }
 
     private Stream<JsonObject> statuses() throws Exception {
-        Result said = cli.run("status", "-o", "json");
-        return ClusterCli.parseJson(said.out()).getAsJsonArray("nodes").asList().stream()
+        Result outcome = cli.run("status", "-o", "json");
+        return ClusterCli.parseJson(outcome.out()).getAsJsonArray("nodes").asList().stream()
                 .map(JsonElement::getAsJsonObject);
     }
 
@@ -125,7 +125,7 @@ class NodesStoryIT {
         Result handed = await().atMost(ClusterFixture.PATIENCE)
                 .until(
                         () -> cli.run("cluster", "transfer-leader", "--to", next, "-o", "json"),
-                        said -> said.status() != 5);
+                        outcome -> outcome.status() != 5);
 
         assertThat(handed.status()).as(handed.toString()).isZero();
         JsonObject transfer = ClusterCli.parseJson(handed.out());
@@ -185,7 +185,7 @@ class NodesStoryIT {
 
     private void removes(int node) throws Exception {
         Result removed = await().atMost(ClusterFixture.PATIENCE)
-                .until(() -> cli.run("cluster", "remove", "n4"), said -> said.status() != 5);
+                .until(() -> cli.run("cluster", "remove", "n4"), outcome -> outcome.status() != 5);
 
         assertThat(removed.status()).as(removed.toString()).isZero();
         nodes.kill(node);
@@ -248,8 +248,8 @@ class NodesStoryIT {
 
     /** The node that most nodes follow; empty when there is none now. */
     private String leader() throws Exception {
-        Result said = cli.run("status", "-o", "json");
-        return ClusterCli.parseJson(said.out()).get("leaderId").getAsString();
+        Result outcome = cli.run("status", "-o", "json");
+        return ClusterCli.parseJson(outcome.out()).get("leaderId").getAsString();
     }
 
     private static int number(String id) {

@@ -149,7 +149,7 @@ class PoolStoryIT {
         assertThat(evicted.status()).isEqualTo(5);
         assertThat(nonsense.status()).isEqualTo(2);
         assertThat(List.of(noInstance, noPool, evicted, nonsense))
-                .allMatch(said -> said.out().isEmpty());
+                .allMatch(output -> output.out().isEmpty());
     }
 
     private void readsTheHistory() throws Exception {

@@ -276,7 +276,7 @@ final class CoordinatorTest {
 
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
             assertThat(billing.fencingToken()).hasValue(7);
-            assertThat(node.checkIns).noneMatch(said -> said.hasHoldingEpoch() && said.getHoldingEpoch() == 0);
+            assertThat(node.checkIns).noneMatch(output -> output.hasHoldingEpoch() && output.getHoldingEpoch() == 0);
         }
     }
 

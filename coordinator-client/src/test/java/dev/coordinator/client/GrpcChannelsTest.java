@@ -102,9 +102,9 @@ final class GrpcChannelsTest {
         if (!process.waitFor(120, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
-        String said = Files.readString(output);
-        assertThat(process.exitValue()).as(said).isZero();
-        return said;
+        String reported = Files.readString(output);
+        assertThat(process.exitValue()).as(reported).isZero();
+        return reported;
     }
 
     /** Becomes primary at each of these ports: {@code CERTIFICATE [tls:]PORT…}. */

@@ -50,11 +50,11 @@ final class HandoverTest {
     @Test
     void stopThatWasCalledOffGivesNothingUpWhenItIsReported() {
         drainAndCallOff();
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.stopped();
 
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
         assertThat(it.isPrimary()).isTrue();
     }
 
@@ -63,10 +63,10 @@ final class HandoverTest {
         drainAndCallOff();
         it.pass(INTERVAL);
         it.response(4, draining(7, 100_000));
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.stopped(it.stopNumbers.get(0));
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
         assertThat(it.isPrimary()).isTrue();
 
         it.stopped(it.stopNumbers.get(1));
@@ -79,11 +79,11 @@ final class HandoverTest {
         drainAndCallOff();
         it.pass(INTERVAL);
         it.response(4, ended());
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.stopped(it.stopNumbers.get(0));
 
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
     }
 
     @Test
@@ -116,13 +116,13 @@ final class HandoverTest {
     void endedEpochIsStoppedAndThenSaidToBeHeldNoMore() {
         it.response(1, primary(7, 100_000));
         it.pass(INTERVAL);
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.response(2, ended());
 
         assertThat(it.isPrimary()).isFalse();
         assertThat(it.stops).containsExactly(StandbyReason.EPOCH_ENDED);
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
         it.stopped();
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
         it.response(it.lastCheckIn().seq(), standby());

@@ -202,13 +202,13 @@ final class MembershipStateMachineTest {
     void nothingIsSaidBetweenTheEndOfTheLeaseAndTheStop() {
         it.response(1, primary(7, 40_000));
         it.pass(Duration.ofSeconds(41));
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.pass(Duration.ofSeconds(60));
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
 
         it.stopped();
-        assertThat(it.sent).hasSize(said + 1);
+        assertThat(it.sent).hasSize(output + 1);
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
@@ -338,7 +338,7 @@ final class MembershipStateMachineTest {
                         .setSupersededBy(
                                 Successor.newBuilder().setIncarnation(5).setAddress("b:1"))
                         .build());
-        int said = it.sent.size();
+        int output = it.sent.size();
         it.stopped();
         it.nudge();
         it.pass(Duration.ofMinutes(5));
@@ -346,7 +346,7 @@ final class MembershipStateMachineTest {
         assertThat(it.isPrimary()).isFalse();
         assertThat(it.stops).containsExactly(StandbyReason.SUPERSEDED);
         assertThat(it.successors).containsExactly(new dev.coordinator.client.Successor(5, "b:1"));
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
         assertThat(it.status().role()).isEqualTo(MemberRole.SUPERSEDED);
     }
 }

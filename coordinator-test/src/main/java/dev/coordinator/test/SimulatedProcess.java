@@ -223,7 +223,7 @@ final class SimulatedProcess implements EventLoop, Network {
         }
     }
 
-    /** Way of the responses to a call. */
+    /** Connection that delivers the responses to a call. */
     private final class SimulatedConnection implements Responses {
 
         private final Responses responses;

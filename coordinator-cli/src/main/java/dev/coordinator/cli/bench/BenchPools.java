@@ -36,7 +36,7 @@ final class BenchPools {
     /** Prefix of all benchmark pools. */
     static final String PREFIX = "coordctl-bench:";
 
-    private static final int AT_ONCE = 100;
+    private static final int DELETE_BATCH_SIZE = 100;
     private static final int ROUNDS = 3;
 
     private final ClusterClient cluster;
@@ -96,8 +96,8 @@ final class BenchPools {
             long gone = 0;
             List<String> left = names(prefix);
             for (int round = 0; round < ROUNDS && !left.isEmpty(); round++) {
-                for (int from = 0; from < left.size(); from += AT_ONCE) {
-                    gone += delete(channel, left.subList(from, Math.min(left.size(), from + AT_ONCE)));
+                for (int from = 0; from < left.size(); from += DELETE_BATCH_SIZE) {
+                    gone += delete(channel, left.subList(from, Math.min(left.size(), from + DELETE_BATCH_SIZE)));
                     progress.accept(gone);
                 }
                 left = names(prefix);

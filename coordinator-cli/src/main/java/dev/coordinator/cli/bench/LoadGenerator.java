@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
 final class LoadGenerator implements AutoCloseable {
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(200);
-    private static final Duration MAX_CLOSE = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final EventLoopGroup loops = new NioEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -119,8 +119,8 @@ final class LoadGenerator implements AutoCloseable {
         }
         clock.shutdownNow();
         loadWorkers.forEach(LoadWorker::close);
-        loops.shutdownGracefully(0, MAX_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(MAX_CLOSE.toMillis());
+        loops.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
     }
 
     /**

@@ -211,7 +211,7 @@ public final class BundleCommand extends CliCommand {
         }
 
         static String readConfiguration(Path file) throws IOException {
-            if (Files.size(file) > BundleContents.MAX_BYTES_OF_ONE) {
+            if (Files.size(file) > BundleContents.MAX_FILE_BYTES) {
                 throw new IOException("it is too large for a configuration");
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);

@@ -20,7 +20,7 @@ import java.util.zip.ZipOutputStream;
  */
 final class BundleContents {
 
-    static final int MAX_BYTES_OF_ONE = 4 * 1024 * 1024;
+    static final int MAX_FILE_BYTES = 4 * 1024 * 1024;
     static final int MAX_BYTES = 32 * 1024 * 1024;
 
     private final Map<String, byte[]> files = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class BundleContents {
     /** Adds a text, or only its beginning if it is too long. */
     void add(String name, String about, String text) {
         byte[] whole = SecretRedactor.redact(text).getBytes(StandardCharsets.UTF_8);
-        int room = Math.min(MAX_BYTES_OF_ONE, MAX_BYTES - size);
+        int room = Math.min(MAX_FILE_BYTES, MAX_BYTES - size);
         if (room <= 0) {
             omit(name + ": the bundle is full");
             return;

@@ -36,6 +36,9 @@ final class ClusterAdminClient {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(400);
 
+    /** With less time, an attempt could time out, and a clear rejection would become an unknown outcome. */
+    private static final Duration MIN_ATTEMPT = Duration.ofMillis(400);
+
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
     private final CommandContext context;
@@ -112,9 +115,9 @@ final class ClusterAdminClient {
             try (ClusterClient cluster = context.clusterClient(nodes, timeLeft())) {
                 return cluster.write(method, request);
             } catch (StatusRuntimeException rejection) {
-                boolean isEarly = ErrorDetails.of(rejection).reason().equals(NOT_REACHED)
-                        && timeLeft().compareTo(RETRY_INTERVAL) > 0;
-                if (!isEarly) {
+                boolean shouldRetry = ErrorDetails.of(rejection).reason().equals(NOT_REACHED)
+                        && timeLeft().compareTo(RETRY_INTERVAL.plus(MIN_ATTEMPT)) > 0;
+                if (!shouldRetry) {
                     throw rejection;
                 }
                 if (!noted) {

@@ -169,7 +169,7 @@ public final class ClusterCommand extends CommandGroup {
                     .add("NODE", change -> change.getNode().getNodeId())
                     .add("WHAT", NodeHistoryCommand::kind)
                     .add("BY", NodeChange::getRequestedBy)
-                    .add("FOR", NodeChange::getComment)
+                    .add("COMMENT", NodeChange::getComment)
                     .addIf(wide, "API", change -> change.getNode().getApiAddress())
                     .addIf(wide, "RAFT", change -> change.getNode().getRaftAddress())
                     .addIf(wide, "ROSTER", NodeChange::getRosterVersion)

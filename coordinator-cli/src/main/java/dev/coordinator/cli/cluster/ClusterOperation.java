@@ -110,7 +110,7 @@ public abstract class ClusterOperation extends CliCommand {
                 names = "--raft",
                 required = true,
                 paramLabel = "HOST:PORT",
-                description = "Node address for the other nodes; not an IPv6 address.")
+                description = "Raft address of the node; not an IPv6 address.")
         String raft = "";
     }
 

@@ -255,7 +255,7 @@ public final class ClusterStatus {
         }
 
         String summary() {
-            return available + " of " + total + " voters remain" + (isQuorum() ? "" : ", which is no quorum");
+            return available + " of " + total + " voters remain" + (isQuorum() ? "" : ", which is not a quorum");
         }
     }
 

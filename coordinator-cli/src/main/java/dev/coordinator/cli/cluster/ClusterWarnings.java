@@ -37,7 +37,7 @@ public final class ClusterWarnings {
         ClusterWarnings warnings = new ClusterWarnings();
         if (!quorum.hasQuorum()) {
             warnings.critical(
-                    "no quorum: no majority of the voters follows one leader, so no lease is granted or renewed");
+                    "no quorum confirmed: too few voters report one leader. Without it, no lease is granted or renewed");
         }
         clusterStatus.nodes().forEach(node -> warnings.node(node, nowMillis));
         clusterStatus.nodes().stream()

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit status: 0 if the node can be stopped (with --no-wait: if the drain has started),",
             "1 if it can't be stopped yet, 3 if there is no such node, 5 if the other nodes would",
-            "be no quorum without it.",
+            "have no quorum without it.",
         })
 public final class DrainNodeCommand extends ClusterOperation {
 

@@ -124,7 +124,7 @@ public final class NodeTable {
                 .addIf(wide, "UP", NodeTable::uptime)
                 .addIf(wide, "STORED", node -> node.status().map(StatusResponse::getLastLogIndex))
                 .addIf(wide, "COMMITTED", node -> node.status().map(StatusResponse::getCommittedIndex))
-                .addIf(wide, "WRITE HALF", node -> writeLatency(node.status(), LogWrites::getMedianUs))
+                .addIf(wide, "WRITE P50", node -> writeLatency(node.status(), LogWrites::getMedianUs))
                 .addIf(wide, "WRITE MAX", node -> writeLatency(node.status(), LogWrites::getMaxUs))
                 .addIf(
                         wide,

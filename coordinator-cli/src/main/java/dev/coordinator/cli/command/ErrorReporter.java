@@ -73,8 +73,8 @@ public final class ErrorReporter {
         context.printDiagnostic(
                 unknown.isRepeatable()
                         ? "It is safe to run the same command again. A longer --timeout gives the cluster more time."
-                        : "Check with 'coordctl pool POOL' before you run the command again. With --seq, running it"
-                                + " again with a higher number is safe.");
+                        : "Check with 'coordctl pool POOL' before you run the command again. A check-in or leave"
+                                + " with a higher --seq is safe.");
         return ExitStatus.UNAVAILABLE;
     }
 
@@ -160,7 +160,8 @@ public final class ErrorReporter {
                 Optional.of("'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'"
                         + " appoints one.");
             case "NO_SUCCESSOR", "UNFIT_TARGET" ->
-                Optional.of("'coordctl instances POOL' shows the state of each; 'coordctl uncordon' ends a cordon.");
+                Optional.of(
+                        "'coordctl instances POOL' shows the state of each instance; 'coordctl uncordon' ends a cordon.");
             case "POOL_QUIET" ->
                 Optional.of("'coordctl pool POOL' shows how long this lasts. Only 'coordctl failover POOL"
                         + " --unsafe-now' skips the wait.");

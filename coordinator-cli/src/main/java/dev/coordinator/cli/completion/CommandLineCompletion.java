@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  */
 final class CommandLineCompletion {
 
-    private static final int MAX_ABOUT = 60;
+    private static final int MAX_DESCRIPTION_WIDTH = 60;
 
     private final CommandLine root;
     private final String last;
@@ -160,7 +160,7 @@ final class CommandLineCompletion {
         return Stream.of(description)
                 .findFirst()
                 .map(CommandLineCompletion::firstSentence)
-                .map(sentence -> TextWidth.fit(sentence, MAX_ABOUT))
+                .map(sentence -> TextWidth.fit(sentence, MAX_DESCRIPTION_WIDTH))
                 .orElse("");
     }
 

@@ -89,8 +89,8 @@ public final class CompletionCommand extends CliCommand {
         @Override
         public Integer call() {
             CommandLineCompletion completion = new CommandLineCompletion(root.get(), words);
-            CommandContext meant = context.withConnectionOptions(completion::value);
-            completion.candidates(new ClusterNames(meant)).forEach(candidate -> context.print(candidate.line()));
+            CommandContext overridden = context.withConnectionOptions(completion::value);
+            completion.candidates(new ClusterNames(overridden)).forEach(candidate -> context.print(candidate.line()));
             return ExitStatus.OK.code();
         }
 

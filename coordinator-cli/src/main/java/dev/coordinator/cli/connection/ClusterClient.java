@@ -39,7 +39,7 @@ public final class ClusterClient implements AutoCloseable {
 
     private static final Duration ROUND_INTERVAL = Duration.ofMillis(200);
     private static final long MIN_SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final Duration MAX_CLOSE = Duration.ofMillis(200);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(200);
 
     /** A shorter round would probably time out, and leave the outcome of a change unknown. */
     private static final Duration MIN_ROUND = Duration.ofMillis(200);
@@ -295,8 +295,8 @@ public final class ClusterClient implements AutoCloseable {
      */
     private synchronized void stopEventLoop() {
         if (group != null) {
-            group.shutdownGracefully(0, MAX_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
-                    .awaitUninterruptibly(MAX_CLOSE.toMillis());
+            group.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
         }
     }
 

@@ -72,7 +72,7 @@ final class NodeChecks {
                 .filter(node -> data.earlier().stream()
                         .anyMatch(before -> before.nodeId().equals(node.nodeId())
                                 && before.status().isPresent()))
-                .map(node -> Finding.warning(node.name(), "responded a moment before", LOGS));
+                .map(node -> Finding.warning(node.name(), "stopped responding during this check", LOGS));
         return Stream.concat(restarts, losses);
     }
 
@@ -99,7 +99,7 @@ final class NodeChecks {
         if (!quorum.hasQuorum()) {
             return Stream.of(Finding.problem(
                     Finding.CLUSTER,
-                    "no quorum: no majority of the voters follows one leader. No lease is granted or renewed, and"
+                    "no quorum confirmed: too few voters report one leader. Without it, no lease is granted or renewed, and"
                             + " primaries stop when their leases end",
                     quorumRemedy(data)));
         }
@@ -131,7 +131,8 @@ final class NodeChecks {
         return silent.isEmpty()
                 ? "check that the nodes reach each other's raft addresses; on each run: journalctl -u"
                         + " coordinator-server -n 100"
-                : "start " + silent + "; if a majority is lost for good, run on each remaining node:"
+                : "check the connection from here, or start " + silent
+                        + "; if a majority is lost for good, run on each remaining node:"
                         + " coordinator-server recover --config FILE --look";
     }
 

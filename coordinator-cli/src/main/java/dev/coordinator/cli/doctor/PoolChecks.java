@@ -46,7 +46,7 @@ final class PoolChecks {
                 .filter(each -> data.pools().staleSource().isEmpty()
                         || !each.finding().getCheck().equals("renewal"))
                 .sorted(Comparator.comparingInt(each -> each.finding().getRank()))
-                .map(PoolFinding::toEntry);
+                .map(PoolFinding::toCheckFinding);
         return Stream.concat(ofOldNodes, found);
     }
 
@@ -60,7 +60,7 @@ final class PoolChecks {
 
     private record PoolFinding(Pool pool, dev.coordinator.v1.Finding finding) {
 
-        CheckFinding toEntry() {
+        CheckFinding toCheckFinding() {
             return new CheckFinding(finding.getCheck(), Finding.of(Finding.pool(pool), finding));
         }
     }

@@ -51,14 +51,14 @@ public final class InstancesCommand extends CliCommand {
         }
         context.print(
                 InstanceTable.of(instances.getInstancesList(), context.wide()).lines(context.layout()));
-        instances.getInstancesList().stream().filter(Instance::hasDispute).forEach(this::noteDispute);
+        instances.getInstancesList().stream().filter(Instance::hasDispute).forEach(this::printDuplicateId);
         if (!instances.getNextPageToken().isEmpty()) {
             context.printNotice("There are more than " + Formats.count(instances.getInstancesCount(), "instance")
                     + ". To see more: --limit");
         }
     }
 
-    private void noteDispute(Instance instance) {
+    private void printDuplicateId(Instance instance) {
         Dispute dispute = instance.getDispute();
         context.printNotice(SanitizedText.of("coordctl: Two processes check in as " + instance.getInstanceId()
                 + ": "

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "  coordctl failover orders --comment 'app-1 hangs'",
             "  coordctl failover orders --to app-2 --unsafe-now",
             "",
-            "Exit status: 0 if the lease has moved; 1 if the primary stays, if another instance than --to takes over,"
+            "Exit status: 0 if the lease has moved; 1 if the primary stays, if an instance other than --to takes over,"
                     + " or if no instance takes over in time.",
         })
 public final class FailoverCommand extends PoolOperation {

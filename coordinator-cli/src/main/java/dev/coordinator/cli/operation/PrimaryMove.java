@@ -103,8 +103,8 @@ final class PrimaryMove {
         schedule(timeout, cancellation::cancel);
         try {
             newWatch(cancellation, cursor).resumed().run(message -> {
-                boolean isRead = !progress.accept(message) || print(message);
-                return isRead && !progress.isDone();
+                boolean isOutputOpen = !progress.accept(message) || print(message);
+                return isOutputOpen && !progress.isDone();
             });
             if (!progress.isDone()) {
                 printContinuationHint(progress);

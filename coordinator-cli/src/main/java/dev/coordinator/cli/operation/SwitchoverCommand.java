@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
             "  coordctl switchover orders --at 22:30",
             "  coordctl switchover orders --cancel",
             "",
-            "Exit status: 0 if the lease has moved; 1 if the primary stays, if another instance than --to takes over,"
+            "Exit status: 0 if the lease has moved; 1 if the primary stays, if an instance other than --to takes over,"
                     + " or if no instance takes over in time. With --dry-run: 0 if the cluster would accept the"
                     + " request, otherwise the status of the rejection.",
         })

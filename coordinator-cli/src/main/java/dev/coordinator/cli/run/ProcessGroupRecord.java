@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record ProcessGroupRecord(long group, long started, String bootId, String namespace, boolean endsWithCoordctl) {
 
     private static final Path PROC = Path.of("/proc");
-    private static final int WORDS = 5;
+    private static final int MIN_FIELDS = 5;
 
     /**
      * Length of the text; with its line end the file always has this size. It is overwritten in place, so that this
@@ -78,7 +78,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     static Optional<ProcessGroupRecord> read(Path file) throws IOException {
         String[] words =
                 Files.readString(file, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
-        return words.length < WORDS
+        return words.length < MIN_FIELDS
                 ? Optional.empty()
                 : Optional.of(new ProcessGroupRecord(
                         Long.parseLong(words[0]),

@@ -74,7 +74,7 @@ public final class RunCommand extends CliCommand {
             order = 2,
             required = true,
             paramLabel = "INSTANCE",
-            description = "The instance. Each instance has its own name, which stays the same across restarts.")
+            description = "The instance. Each instance has its own id, which stays the same across restarts.")
     private String instance = "";
 
     @Mixin

@@ -182,12 +182,12 @@ final class Supervisor implements PrimaryListener {
                 .filter(length -> !runConfig.budget().fitsInto(length))
                 .map(runConfig.budget()::cappedFor)
                 .orElse(runConfig.budget());
-        boolean worth = budget.fitsInto(lease.remaining());
-        if (worth && budget.stop().compareTo(runConfig.budget().stop()) < 0) {
+        boolean fitsLease = budget.fitsInto(lease.remaining());
+        if (fitsLease && budget.stop().compareTo(runConfig.budget().stop()) < 0) {
             reporter.accept("The lease of the pool is short: the program has "
                     + HumanDuration.exact(budget.stop().toMillis()) + " to stop.");
         }
-        return worth;
+        return fitsLease;
     }
 
     /**

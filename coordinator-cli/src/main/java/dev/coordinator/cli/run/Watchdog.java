@@ -75,7 +75,7 @@ final class Watchdog {
                 || !watchdog.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
                         + deadlines.stopAt() + " " + deadlines.killAt())) {
             watchdog.process.destroyForcibly();
-            throw new IOException("the watchdog has ended at once");
+            throw new IOException("the watchdog exited immediately after its start");
         }
         return watchdog;
     }

@@ -94,7 +94,7 @@ public record ParsedTime(Optional<LocalDate> date, LocalTime time, ZoneId zone) 
     private static LocalTime time(String hour, @Nullable String rest, @Nullable String half) {
         int number = Integer.parseInt(hour);
         if (half != null && (number < 1 || number > 12)) {
-            throw new DateTimeException("hours before and after noon are 1 to 12");
+            throw new DateTimeException("with am or pm, the hour must be 1 to 12");
         }
         int whole = half == null ? number : number % 12 + (half.equals("pm") ? 12 : 0);
         return LocalTime.parse("%02d%s".formatted(whole, rest == null ? ":00" : rest));

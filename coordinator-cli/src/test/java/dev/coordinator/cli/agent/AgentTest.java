@@ -81,7 +81,7 @@ final class AgentTest {
         assertThat(byHttp.body()).contains("\"role\":\"ROLE_STANDBY\"");
         assertThat(byGrpc.getSeq()).isEqualTo(5);
         assertThat(cluster.sessions).hasSize(1);
-        assertThat(cluster.said)
+        assertThat(cluster.sessionRequests)
                 .extracting(request -> request.getCheckIn().getInstanceId())
                 .containsExactly("a", "b");
     }
@@ -95,10 +95,11 @@ final class AgentTest {
         lease().checkIn(FakeCluster.checkIn("a", 2));
         lease().checkIn(FakeCluster.checkIn("a", 3).toBuilder().setPriority(4).build());
 
-        assertThat(cluster.said.get(1).getRenewal().getHandle()).isEqualTo(FakeCluster.HANDLE);
-        assertThat(cluster.said.get(1).getRenewal().getSeq()).isEqualTo(2);
-        assertThat(cluster.said.get(1).getRenewal().hasHoldingEpoch()).isTrue();
-        assertThat(cluster.said.get(2).getCheckIn().getPriority()).isEqualTo(4);
+        assertThat(cluster.sessionRequests.get(1).getRenewal().getHandle()).isEqualTo(FakeCluster.HANDLE);
+        assertThat(cluster.sessionRequests.get(1).getRenewal().getSeq()).isEqualTo(2);
+        assertThat(cluster.sessionRequests.get(1).getRenewal().hasHoldingEpoch())
+                .isTrue();
+        assertThat(cluster.sessionRequests.get(2).getCheckIn().getPriority()).isEqualTo(4);
     }
 
     @Test
@@ -111,7 +112,8 @@ final class AgentTest {
                 .setFencingAudience("ledger")
                 .build());
 
-        assertThat(cluster.said.get(1).getRenewal().getFencingAudience()).isEqualTo("ledger");
+        assertThat(cluster.sessionRequests.get(1).getRenewal().getFencingAudience())
+                .isEqualTo("ledger");
     }
 
     @Test
@@ -125,8 +127,8 @@ final class AgentTest {
         lease().checkIn(FakeCluster.checkIn("a", 1));
         assertThat(lease().checkIn(FakeCluster.checkIn("a", 2)).getSeq()).isEqualTo(2);
 
-        assertThat(cluster.said).hasSize(3);
-        assertThat(cluster.said.get(2).getCheckIn()).isEqualTo(FakeCluster.checkIn("a", 2));
+        assertThat(cluster.sessionRequests).hasSize(3);
+        assertThat(cluster.sessionRequests.get(2).getCheckIn()).isEqualTo(FakeCluster.checkIn("a", 2));
     }
 
     @Test
@@ -151,7 +153,7 @@ final class AgentTest {
         assertThatThrownBy(() -> lease().checkIn(FakeCluster.checkIn("a", 1))).hasMessageContaining("UNAUTHENTICATED");
 
         assertThat(lease().checkIn(FakeCluster.checkIn("a", 2)).getSeq()).isEqualTo(2);
-        assertThat(other.said).hasSize(1);
+        assertThat(other.sessionRequests).hasSize(1);
     }
 
     @Test
@@ -164,10 +166,10 @@ final class AgentTest {
         assertThatThrownBy(() -> lease().checkIn(FakeCluster.checkIn("a", 1)))
                 .satisfies(
                         failure -> assertThat(ErrorDetails.of(failure).reason()).isEqualTo("OUTCOME_UNKNOWN"));
-        assertThat(other.said).isEmpty();
+        assertThat(other.sessionRequests).isEmpty();
 
         lease().checkIn(FakeCluster.checkIn("a", 2));
-        assertThat(other.said).hasSize(1);
+        assertThat(other.sessionRequests).hasSize(1);
     }
 
     @Test

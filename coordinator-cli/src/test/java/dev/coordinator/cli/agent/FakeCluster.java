@@ -21,7 +21,7 @@ final class FakeCluster implements AutoCloseable {
 
     final FakeNode node = new FakeNode();
     final List<StreamObserver<SessionResponse>> sessions = new CopyOnWriteArrayList<>();
-    final List<SessionRequest> said = new CopyOnWriteArrayList<>();
+    final List<SessionRequest> sessionRequests = new CopyOnWriteArrayList<>();
 
     FakeCluster() {
         this((request, down) -> down.onNext(standby(request)));
@@ -33,7 +33,7 @@ final class FakeCluster implements AutoCloseable {
             return new StreamObserver<SessionRequest>() {
                 @Override
                 public void onNext(SessionRequest request) {
-                    said.add(request);
+                    sessionRequests.add(request);
                     answers.accept(request, down);
                 }
 

@@ -17,8 +17,8 @@ final class EchoNode {
 
     /** The port to listen on. */
     public static void main(String[] arguments) throws Exception {
-        MethodDescriptor<byte[], byte[]> stream = Foreign.echo(MethodType.BIDI_STREAMING);
-        MethodDescriptor<byte[], byte[]> call = Foreign.echo(MethodType.UNARY);
+        MethodDescriptor<byte[], byte[]> stream = ComparisonProtocol.echo(MethodType.BIDI_STREAMING);
+        MethodDescriptor<byte[], byte[]> call = ComparisonProtocol.echo(MethodType.UNARY);
         Server server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])))
                 .directExecutor()

@@ -23,7 +23,7 @@ final class EtcdNodes implements AutoCloseable {
     private static final int COUNT = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final MethodDescriptor<byte[], byte[]> STATUS =
-            Foreign.method(MethodType.UNARY, "etcdserverpb.Maintenance/Status");
+            ComparisonProtocol.method(MethodType.UNARY, "etcdserverpb.Maintenance/Status");
 
     private final List<Integer> ports = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
@@ -73,17 +73,17 @@ final class EtcdNodes implements AutoCloseable {
 
     private static boolean leads(String address) {
         byte[] status = ask(address, STATUS, List.of(new byte[0])).get(0);
-        return Foreign.number(status, 4) == Foreign.number(status, 1, 2);
+        return ComparisonProtocol.number(status, 4) == ComparisonProtocol.number(status, 1, 2);
     }
 
     /** Makes leases of these numbers, which last as long as anything here does. */
     void grant(int count) {
         ask(
                 leader(),
-                Foreign.grant(),
+                ComparisonProtocol.grant(),
                 IntStream.rangeClosed(1, count)
-                        .mapToObj(lease ->
-                                Foreign.grant(lease, Duration.ofHours(10).toSeconds()))
+                        .mapToObj(lease -> ComparisonProtocol.grant(
+                                lease, Duration.ofHours(10).toSeconds()))
                         .toList());
     }
 

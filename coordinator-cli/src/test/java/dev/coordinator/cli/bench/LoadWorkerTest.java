@@ -23,7 +23,7 @@ class LoadWorkerTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
-    private final List<SimulatedInstance> said = Collections.synchronizedList(new ArrayList<>());
+    private final List<SimulatedInstance> output = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
     void stop() {
@@ -41,7 +41,7 @@ class LoadWorkerTest {
                 lane -> new CheckInClient() {
                     @Override
                     public void send(SimulatedInstance simulatedInstance) {
-                        said.add(simulatedInstance);
+                        output.add(simulatedInstance);
                         loop.execute(() -> nodes.hear(lane, simulatedInstance));
                     }
 
@@ -72,7 +72,7 @@ class LoadWorkerTest {
 
         assertThat(latencyRecorder.responses()).isEqualTo(10);
         assertThat(latencyRecorder.failures()).containsExactly(java.util.Map.entry("not now", 1L));
-        assertThat(said).hasSize(11).last().isEqualTo(refused[0]);
+        assertThat(output).hasSize(11).last().isEqualTo(refused[0]);
         assertThat(loadWorker.responses()).isEqualTo(10);
     }
 
@@ -114,7 +114,7 @@ class LoadWorkerTest {
         loadWorker.stop();
 
         LatencyRecorder latencyRecorder = end.join();
-        assertThat(said).isEmpty();
+        assertThat(output).isEmpty();
         assertThat(latencyRecorder.responses()).isZero();
         assertThat(latencyRecorder.failures()).containsValue(100L);
         assertThat(LatencyFormat.millis(latencyRecorder.longest())).isBetween(999.0, 1001.0);
@@ -126,8 +126,8 @@ class LoadWorkerTest {
         LoadWorker loadWorker = lane(10, (responseListener, simulatedInstance) -> {});
 
         CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(LONG, 4, Duration.ZERO));
-        await().until(() -> said.size() == 4);
-        long leastNanos = System.nanoTime() - said.get(3).dueNanos();
+        await().until(() -> output.size() == 4);
+        long leastNanos = System.nanoTime() - output.get(3).dueNanos();
         loadWorker.stop();
 
         LatencyRecorder latencyRecorder = end.join();
@@ -150,12 +150,12 @@ class LoadWorkerTest {
             late.add(simulatedInstance);
         });
         CompletableFuture<LatencyRecorder> first = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
-        await().until(() -> said.size() == 1);
+        await().until(() -> output.size() == 1);
         CompletableFuture<LatencyRecorder> second = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
         assertThat(first).isNotDone();
 
         loop.submit(() -> hears[0].onResponse(late.remove(0))).awaitUninterruptibly();
-        await().until(() -> said.size() == 2);
+        await().until(() -> output.size() == 2);
         loadWorker.stop();
 
         assertThat(second.join().responses()).isZero();

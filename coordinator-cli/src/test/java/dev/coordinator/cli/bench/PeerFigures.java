@@ -122,13 +122,14 @@ final class PeerFigures {
     private static LoadGenerator.ClientFactory etcd(MethodType type, List<String> to) {
         return foreign(
                 to,
-                Foreign.keepAlive(type),
-                simulatedInstance -> Foreign.keepAlive(Long.parseLong(simulatedInstance.instance())),
-                Foreign::isKept);
+                ComparisonProtocol.keepAlive(type),
+                simulatedInstance -> ComparisonProtocol.keepAlive(Long.parseLong(simulatedInstance.instance())),
+                ComparisonProtocol::isKept);
     }
 
     private LoadGenerator.ClientFactory echo(MethodType type) {
-        return foreign(List.of(echoing), Foreign.echo(type), simulatedInstance -> new byte[0], answer -> true);
+        return foreign(
+                List.of(echoing), ComparisonProtocol.echo(type), simulatedInstance -> new byte[0], answer -> true);
     }
 
     private static LoadGenerator.ClientFactory foreign(
@@ -137,7 +138,7 @@ final class PeerFigures {
             Function<SimulatedInstance, byte[]> request,
             Predicate<byte[]> success) {
         return (lane, loop, responseListener) ->
-                new ForeignSpeaker(BenchNodes.open(to, lane, loop), loop, responseListener, method, request, success);
+                new ComparisonClient(BenchNodes.open(to, lane, loop), loop, responseListener, method, request, success);
     }
 
     private double measure(String who, int inFlight, LoadGenerator.ClientFactory clientFactory) {

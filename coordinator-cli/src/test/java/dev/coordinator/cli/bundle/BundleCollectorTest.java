@@ -167,11 +167,11 @@ class BundleCollectorTest {
 
     @Test
     void longFilesAreTruncatedAndListed() throws IOException {
-        metrics(one, "n1", "x".repeat(BundleContents.MAX_BYTES_OF_ONE - 1) + "\n\n");
+        metrics(one, "n1", "x".repeat(BundleContents.MAX_FILE_BYTES - 1) + "\n\n");
 
         Map<String, String> files = collected();
 
-        assertThat(files.get("metrics/n1.txt")).hasSize(BundleContents.MAX_BYTES_OF_ONE);
+        assertThat(files.get("metrics/n1.txt")).hasSize(BundleContents.MAX_FILE_BYTES);
         assertThat(bundleContents.omitted()).anyMatch(line -> line.startsWith("metrics/n1.txt: "));
     }
 

@@ -32,7 +32,7 @@ class BundleContentsTest {
 
     @Test
     void theSizeIsLimitedAndTruncatedFilesAreListed() throws IOException {
-        String large = "x".repeat(BundleContents.MAX_BYTES_OF_ONE + 1);
+        String large = "x".repeat(BundleContents.MAX_FILE_BYTES + 1);
         for (int number = 0; number < 9; number++) {
             bundleContents.add(number + ".txt", "Large.", large);
         }

@@ -36,8 +36,9 @@ class ClusterPollerTest {
     private final FakeNode one = new FakeNode();
     private final FakeNode two = new FakeNode();
     private final ClusterClient clusterClient = new ClusterClient(List.of(Endpoint.parse(one.address())), TIMEOUT);
-    private final ClusterPoller clusterPoller = new ClusterPoller(clusterClient, TIMEOUT, "", 1200, () -> Scene.READ);
-    private final ClusterSnapshot nothing = ClusterSnapshot.none(Scene.READ);
+    private final ClusterPoller clusterPoller =
+            new ClusterPoller(clusterClient, TIMEOUT, "", 1200, () -> SampleCluster.READ);
+    private final ClusterSnapshot nothing = ClusterSnapshot.none(SampleCluster.READ);
 
     @AfterEach
     void stop() {
@@ -55,7 +56,7 @@ class ClusterPollerTest {
 
         assertThat(poolListing.pools()).hasSize(1100);
         assertThat(poolListing.truncated()).isFalse();
-        assertThat(poolListing.dataSource()).isEqualTo(DataSource.current("n1", Scene.READ));
+        assertThat(poolListing.dataSource()).isEqualTo(DataSource.current("n1", SampleCluster.READ));
         assertThat(one.requests(ListPoolsRequest.class))
                 .extracting(ListPoolsRequest::getConsistency)
                 .containsExactly(
@@ -86,15 +87,15 @@ class ClusterPollerTest {
         one.answers(PoolServiceGrpc.getListPoolsMethod(), request -> {
             refuseQuorum(one);
             return ListPoolsResponse.newBuilder()
-                    .addPools(Scene.pool("first"))
+                    .addPools(SampleCluster.pool("first"))
                     .setNextPageToken("1")
                     .build();
         });
 
         PoolListing poolListing = clusterPoller.poll(nothing, "").poolListing();
 
-        assertThat(poolListing.pools()).containsExactly(Scene.pool("pool-0"), Scene.pool("pool-1"));
-        assertThat(poolListing.dataSource()).isEqualTo(DataSource.current("n2", Scene.READ));
+        assertThat(poolListing.pools()).containsExactly(SampleCluster.pool("pool-0"), SampleCluster.pool("pool-1"));
+        assertThat(poolListing.dataSource()).isEqualTo(DataSource.current("n2", SampleCluster.READ));
     }
 
     @Test
@@ -114,10 +115,10 @@ class ClusterPollerTest {
 
         try (ClusterClient both =
                 new ClusterClient(List.of(Endpoint.parse(one.address()), Endpoint.parse(two.address())), TIMEOUT)) {
-            PoolListing after = new ClusterPoller(both, TIMEOUT, "", 10, () -> Scene.READ)
+            PoolListing after = new ClusterPoller(both, TIMEOUT, "", 10, () -> SampleCluster.READ)
                     .poll(before, "")
                     .poolListing();
-            assertThat(after.dataSource()).isEqualTo(DataSource.current("n2", Scene.READ));
+            assertThat(after.dataSource()).isEqualTo(DataSource.current("n2", SampleCluster.READ));
             assertThat(after.pools()).hasSize(2);
         }
     }
@@ -131,7 +132,7 @@ class ClusterPollerTest {
         pools(two, 1);
         try (ClusterClient aliased =
                 new ClusterClient(List.of(Endpoint.parse(alias), Endpoint.parse(two.address())), TIMEOUT)) {
-            ClusterPoller patient = new ClusterPoller(aliased, TIMEOUT, "", 10, () -> Scene.READ);
+            ClusterPoller patient = new ClusterPoller(aliased, TIMEOUT, "", 10, () -> SampleCluster.READ);
             ClusterSnapshot before = patient.poll(nothing, "");
             assertThat(before.nodes()).extracting(NodeView::nodeId).containsExactly("n1", "n2");
 
@@ -180,16 +181,16 @@ class ClusterPollerTest {
         one.answers(
                 PoolServiceGrpc.getGetPoolMethod(),
                 request -> GetPoolResponse.newBuilder()
-                        .setPool(Scene.pool(request.getPool()))
+                        .setPool(SampleCluster.pool(request.getPool()))
                         .build());
         one.answers(PoolServiceGrpc.getListInstancesMethod(), request -> ListInstancesResponse.getDefaultInstance());
         one.answers(PoolServiceGrpc.getGetHistoryMethod(), request -> GetHistoryResponse.getDefaultInstance());
 
         ClusterSnapshot clusterSnapshot = clusterPoller.poll(nothing, "orders");
 
-        assertThat(clusterSnapshot.poolDetails().orElseThrow().pool()).contains(Scene.pool("orders"));
+        assertThat(clusterSnapshot.poolDetails().orElseThrow().pool()).contains(SampleCluster.pool("orders"));
         assertThat(clusterSnapshot.poolDetails().orElseThrow().dataSource())
-                .isEqualTo(DataSource.current("n1", Scene.READ));
+                .isEqualTo(DataSource.current("n1", SampleCluster.READ));
         assertThat(one.requests(GetPoolRequest.class)).hasSize(1);
         assertThat(one.requests(ListPoolsRequest.class)).isEmpty();
     }
@@ -203,7 +204,7 @@ class ClusterPollerTest {
                 nothing.quorumStatus(),
                 nothing.applyRates(),
                 nothing.poolListing(),
-                Optional.of(Scene.detail(DataSource.current("n1", Scene.READ))));
+                Optional.of(SampleCluster.detail(DataSource.current("n1", SampleCluster.READ))));
 
         PoolDetails poolDetails =
                 clusterPoller.poll(before, "orders").poolDetails().orElseThrow();
@@ -218,7 +219,7 @@ class ClusterPollerTest {
         follow(two);
         two.answers(
                 ClusterServiceGrpc.getStatusMethod(),
-                request -> Scene.status("n2", NodeRole.NODE_ROLE_FOLLOWER, 9).toBuilder()
+                request -> SampleCluster.status("n2", NodeRole.NODE_ROLE_FOLLOWER, 9).toBuilder()
                         .setClusterId("test")
                         .build());
         pools(one, 1);
@@ -230,19 +231,19 @@ class ClusterPollerTest {
     }
 
     private void lead(FakeNode node) {
-        status(node, Scene.status("n1", NodeRole.NODE_ROLE_LEADER, 9));
+        status(node, SampleCluster.status("n1", NodeRole.NODE_ROLE_LEADER, 9));
     }
 
     private void follow(FakeNode node) {
         status(
                 node,
-                Scene.status("n2", NodeRole.NODE_ROLE_FOLLOWER, 9).toBuilder()
+                SampleCluster.status("n2", NodeRole.NODE_ROLE_FOLLOWER, 9).toBuilder()
                         .addNodes(listed("n1", one))
                         .addNodes(listed("n2", two))
                         .build());
         status(
                 one,
-                Scene.status("n1", NodeRole.NODE_ROLE_LEADER, 9).toBuilder()
+                SampleCluster.status("n1", NodeRole.NODE_ROLE_LEADER, 9).toBuilder()
                         .addNodes(listed("n1", one))
                         .addNodes(listed("n2", two))
                         .build());
@@ -251,7 +252,7 @@ class ClusterPollerTest {
     private void candidate(FakeNode node, String id, long applied) {
         status(
                 node,
-                Scene.status(id, NodeRole.NODE_ROLE_CANDIDATE, applied).toBuilder()
+                SampleCluster.status(id, NodeRole.NODE_ROLE_CANDIDATE, applied).toBuilder()
                         .addNodes(listed("n1", one))
                         .addNodes(listed("n2", two))
                         .build());
@@ -277,7 +278,7 @@ class ClusterPollerTest {
             int from = request.getPageToken().isEmpty() ? 0 : Integer.parseInt(request.getPageToken());
             int to = Math.min(count, from + request.getPageSize());
             ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder().setNextPageToken(to < count ? "" + to : "");
-            IntStream.range(from, to).forEach(number -> page.addPools(Scene.pool("pool-" + number)));
+            IntStream.range(from, to).forEach(number -> page.addPools(SampleCluster.pool("pool-" + number)));
             return page.build();
         });
     }

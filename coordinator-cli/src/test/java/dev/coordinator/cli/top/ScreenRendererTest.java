@@ -33,13 +33,13 @@ class ScreenRendererTest {
     @Test
     void poolsAreSortedByTroubleAtAnyWidth() {
         for (int columns : List.of(40, 60, 80, 120)) {
-            golden.check("top", style(Scene.reading(), LIST.withSelection("c-alone"), 1_500, columns, 24));
+            golden.check("top", style(SampleCluster.reading(), LIST.withSelection("c-alone"), 1_500, columns, 24));
         }
     }
 
     @Test
     void onALowTerminalPoolsComeBeforeNodes() {
-        golden.check("top", style(Scene.reading(), LIST, 1_500, 80, 10));
+        golden.check("top", style(SampleCluster.reading(), LIST, 1_500, 80, 10));
     }
 
     @Test
@@ -50,10 +50,10 @@ class ScreenRendererTest {
     }
 
     private static ClusterSnapshot openPool() {
-        return Scene.reading(
-                Scene.nodes(),
-                Scene.listing(DataSource.current("n1", Scene.READ)),
-                Optional.of(Scene.detail(DataSource.current("n1", Scene.READ))));
+        return SampleCluster.reading(
+                SampleCluster.nodes(),
+                SampleCluster.listing(DataSource.current("n1", SampleCluster.READ)),
+                Optional.of(SampleCluster.detail(DataSource.current("n1", SampleCluster.READ))));
     }
 
     @Test
@@ -72,12 +72,16 @@ class ScreenRendererTest {
         List<NodeView> nodes = List.of(
                 NodeView.unreachable("n2", "10.1.0.2:7400", "no answer in time"),
                 NodeView.unreachable("n3", "10.1.0.3:7400", "connection refused"),
-                NodeView.responding(Scene.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
-        DataSource dataSource =
-                DataSource.stale("n1", Scene.READ, "no quorum could be asked (n1: answers, but knows no leader)");
+                NodeView.responding(SampleCluster.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
+        DataSource dataSource = DataSource.stale(
+                "n1", SampleCluster.READ, "no quorum could be asked (n1: answers, but knows no leader)");
 
-        List<String> later =
-                style(Scene.reading(nodes, Scene.listing(dataSource), Optional.empty()), LIST, 60_000, 80, 24);
+        List<String> later = style(
+                SampleCluster.reading(nodes, SampleCluster.listing(dataSource), Optional.empty()),
+                LIST,
+                60_000,
+                80,
+                24);
 
         golden.check("top", later);
         assertThat(later).anyMatch(line -> line.matches(".*a-well .*app-1 +1m 50s .*"));
@@ -86,24 +90,30 @@ class ScreenRendererTest {
     @Test
     void whenNoNodeRespondsTheEarlierStateIsMarked() {
         List<NodeView> nodes = List.of(NodeView.unreachable("", "10.1.0.1:7400", "connection refused"));
-        DataSource dataSource = DataSource.current("n1", Scene.READ).markStale("no node answers");
+        DataSource dataSource = DataSource.current("n1", SampleCluster.READ).markStale("no node answers");
 
         golden.check(
-                "top", style(Scene.reading(nodes, Scene.listing(dataSource), Optional.empty()), LIST, 23_000, 80, 24));
+                "top",
+                style(
+                        SampleCluster.reading(nodes, SampleCluster.listing(dataSource), Optional.empty()),
+                        LIST,
+                        23_000,
+                        80,
+                        24));
     }
 
     @Test
     void beforeTheFirstReadingNothingIsListed() {
-        golden.check("top", style(ClusterSnapshot.none(Scene.READ), LIST, 0, 80, 5));
+        golden.check("top", style(ClusterSnapshot.none(SampleCluster.READ), LIST, 0, 80, 5));
     }
 
     @Test
     void countdownsContinueBetweenReadings() {
-        assertThat(style(Scene.reading(), LIST, 20_000, 80, 24))
+        assertThat(style(SampleCluster.reading(), LIST, 20_000, 80, 24))
                 .anyMatch(line -> line.matches(".*a-well .*app-1 +1m 30s .*"));
-        assertThat(style(Scene.reading(), LIST, 45_000, 80, 24))
+        assertThat(style(SampleCluster.reading(), LIST, 45_000, 80, 24))
                 .anyMatch(line -> line.matches(".*a-well .*app-1 +1m 5s .*"));
-        assertThat(style(Scene.reading(), LIST, 500_000, 80, 24))
+        assertThat(style(SampleCluster.reading(), LIST, 500_000, 80, 24))
                 .anyMatch(line -> line.matches(".*a-well .*app-1 +0ms .*"));
     }
 
@@ -111,7 +121,7 @@ class ScreenRendererTest {
     void theFilterMatchesPoolsAndPrimaries() {
         assertThat(names(LIST.withFilter("VACANT", false))).containsExactly("d-vacant");
         assertThat(names(LIST.withFilter("app-1", false))).hasSize(4).doesNotContain("d-vacant");
-        golden.check("top", style(Scene.reading(), LIST.withFilter("nothing", true), 0, 80, 24));
+        golden.check("top", style(SampleCluster.reading(), LIST.withFilter("nothing", true), 0, 80, 24));
     }
 
     @Test
@@ -131,10 +141,12 @@ class ScreenRendererTest {
     @Test
     void theSelectedPoolIsAlwaysOnTheScreen() {
         List<Pool> pools = IntStream.range(0, 10_000)
-                .mapToObj(number -> Scene.pool("pool-%05d".formatted(number)))
+                .mapToObj(number -> SampleCluster.pool("pool-%05d".formatted(number)))
                 .toList();
-        ClusterSnapshot clusterSnapshot = Scene.reading(
-                Scene.nodes(), new PoolListing(pools, true, DataSource.current("n1", Scene.READ)), Optional.empty());
+        ClusterSnapshot clusterSnapshot = SampleCluster.reading(
+                SampleCluster.nodes(),
+                new PoolListing(pools, true, DataSource.current("n1", SampleCluster.READ)),
+                Optional.empty());
 
         List<String> lines = style(clusterSnapshot, LIST.withSelection("pool-07777"), 0, 80, 24);
 
@@ -143,10 +155,10 @@ class ScreenRendererTest {
 
     @Test
     void theScreenIsNeverLargerThanTheTerminal() {
-        ClusterSnapshot clusterSnapshot = Scene.reading(
-                Scene.nodes(),
-                Scene.listing(DataSource.current("n1", Scene.READ)),
-                Optional.of(Scene.detail(DataSource.current("n1", Scene.READ))));
+        ClusterSnapshot clusterSnapshot = SampleCluster.reading(
+                SampleCluster.nodes(),
+                SampleCluster.listing(DataSource.current("n1", SampleCluster.READ)),
+                Optional.of(SampleCluster.detail(DataSource.current("n1", SampleCluster.READ))));
         for (ViewState viewState : List.of(LIST, OPEN, LIST.withHelp(true), LIST.withFilter("x".repeat(90), true))) {
             for (int columns = 40; columns <= 200; columns += 7) {
                 for (int rows = 1; rows <= 50; rows += 3) {
@@ -163,17 +175,18 @@ class ScreenRendererTest {
         ScreenSize coloured = new ScreenSize(80, 24, true);
 
         assertThat(screenRenderer
-                        .render(Scene.reading(), LIST, Scene.after(0), coloured)
+                        .render(SampleCluster.reading(), LIST, SampleCluster.after(0), coloured)
                         .lines())
                 .anyMatch(line -> line.contains("d-vacant") && line.contains("\u001b[31m"))
                 .anyMatch(line -> line.contains("n3") && line.contains("\u001b[31m"));
-        assertThat(style(Scene.reading(), LIST, 0, 80, 24)).noneMatch(line -> line.contains("\u001b"));
+        assertThat(style(SampleCluster.reading(), LIST, 0, 80, 24)).noneMatch(line -> line.contains("\u001b"));
     }
 
     @Test
     void controlCharactersOfInstancesAreReplaced() {
-        Pool hostile = Scene.pool("orders").toBuilder()
-                .setPrimary(Scene.pool("orders").getPrimary().toBuilder().setAddress("a\u001b[2Jb"))
+        Pool hostile = SampleCluster.pool("orders").toBuilder()
+                .setPrimary(
+                        SampleCluster.pool("orders").getPrimary().toBuilder().setAddress("a\u001b[2Jb"))
                 .build();
         PoolDetails poolDetails = new PoolDetails(
                 "orders",
@@ -181,10 +194,13 @@ class ScreenRendererTest {
                 List.of(),
                 false,
                 List.of(Samples.GRANT),
-                DataSource.current("n1", Scene.READ));
+                DataSource.current("n1", SampleCluster.READ));
 
         assertThat(style(
-                        Scene.reading(Scene.nodes(), Scene.listing(poolDetails.dataSource()), Optional.of(poolDetails)),
+                        SampleCluster.reading(
+                                SampleCluster.nodes(),
+                                SampleCluster.listing(poolDetails.dataSource()),
+                                Optional.of(poolDetails)),
                         OPEN,
                         0,
                         80,
@@ -206,7 +222,7 @@ class ScreenRendererTest {
 
     private static NodeView node(long applied, long checkIns, long uptime) {
         return NodeView.responding(
-                Scene.status("n1", NodeRole.NODE_ROLE_LEADER, applied).toBuilder()
+                SampleCluster.status("n1", NodeRole.NODE_ROLE_LEADER, applied).toBuilder()
                         .setCheckInsApplied(checkIns)
                         .setUptimeMs(uptime)
                         .build(),
@@ -215,14 +231,14 @@ class ScreenRendererTest {
 
     private List<String> names(ViewState viewState) {
         return screenRenderer
-                .render(Scene.reading(), viewState, Scene.after(0), new ScreenSize(80, 24, false))
+                .render(SampleCluster.reading(), viewState, SampleCluster.after(0), new ScreenSize(80, 24, false))
                 .poolNames();
     }
 
     private List<String> style(
             ClusterSnapshot clusterSnapshot, ViewState viewState, long later, int columns, int rows) {
         return screenRenderer
-                .render(clusterSnapshot, viewState, Scene.after(later), new ScreenSize(columns, rows, false))
+                .render(clusterSnapshot, viewState, SampleCluster.after(later), new ScreenSize(columns, rows, false))
                 .lines();
     }
 }

@@ -21,7 +21,7 @@ class TopLoopTest {
     private final List<String> opened = new ArrayList<>();
     private final Deque<Runnable> meanwhile = new ArrayDeque<>();
     private final Deque<Optional<KeyPress>> keyPresses = new ArrayDeque<>();
-    private ClusterSnapshot clusterSnapshot = Scene.reading();
+    private ClusterSnapshot clusterSnapshot = SampleCluster.reading();
     private ScreenSize screenSize = new ScreenSize(80, 24, false);
     private long passed;
 
@@ -49,7 +49,7 @@ class TopLoopTest {
 
     @Test
     void aNewReadingAndANewSizeAreDrawn() {
-        idle(() -> clusterSnapshot = Scene.reading(List.of(), clusterSnapshot.poolListing(), Optional.empty()));
+        idle(() -> clusterSnapshot = SampleCluster.reading(List.of(), clusterSnapshot.poolListing(), Optional.empty()));
         idle(() -> screenSize = new ScreenSize(40, 10, false));
         press("q");
 
@@ -113,7 +113,7 @@ class TopLoopTest {
                             }
                             return clusterSnapshot;
                         },
-                        () -> Scene.after(passed))
+                        () -> SampleCluster.after(passed))
                 .run(ViewState.first(SortOrder.TROUBLE));
     }
 }

@@ -33,8 +33,8 @@ final class FencingVerifierTest {
 
     @ParameterizedTest
     @MethodSource("claims")
-    void whatIsSignedAndSaysSomethingElseIsRefused(String said, String instead, String reason) {
-        String token = CLUSTER.sign(CLUSTER.header(), CLAIMS.replace(said, instead));
+    void whatIsSignedAndSaysSomethingElseIsRefused(String output, String instead, String reason) {
+        String token = CLUSTER.sign(CLUSTER.header(), CLAIMS.replace(output, instead));
 
         refused(token, reason);
     }
@@ -56,8 +56,8 @@ final class FencingVerifierTest {
 
     @ParameterizedTest
     @MethodSource("headers")
-    void whichAlgorithmIsGoodDoesNotFollowFromTheToken(String said, String instead, String reason) {
-        refused(CLUSTER.sign(CLUSTER.header().replace(said, instead), CLAIMS), reason);
+    void whichAlgorithmIsGoodDoesNotFollowFromTheToken(String output, String instead, String reason) {
+        refused(CLUSTER.sign(CLUSTER.header().replace(output, instead), CLAIMS), reason);
     }
 
     static Stream<Arguments> headers() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A client that sends constantly is read again only after the others. */
 final class FairReadHandlerTest {
 
-    private final List<String> said = new ArrayList<>();
+    private final List<String> output = new ArrayList<>();
     private final EmbeddedChannel connection = new EmbeddedChannel();
 
     FairReadHandlerTest() {
@@ -23,7 +23,7 @@ final class FairReadHandlerTest {
         connection.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
             public void read(ChannelHandlerContext ctx) {
-                said.add("read");
+                output.add("read");
             }
         });
     }
@@ -35,9 +35,9 @@ final class FairReadHandlerTest {
         connection.pipeline().read();
         connection.pipeline().read();
 
-        assertThat(said).isEmpty();
+        assertThat(output).isEmpty();
         connection.runScheduledPendingTasks();
-        assertThat(said).containsExactly("read");
+        assertThat(output).containsExactly("read");
     }
 
     @Test
@@ -46,7 +46,7 @@ final class FairReadHandlerTest {
 
         connection.pipeline().read();
 
-        assertThat(said).containsExactly("read");
+        assertThat(output).containsExactly("read");
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class DurableFiles {
         return verify(Files.readString(file, StandardCharsets.ISO_8859_1));
     }
 
-    /** @param lines each ends with a line break */
+    /** Appends the checksum to lines that each end with a line break. */
     public static String withChecksum(String lines) {
         return lines + CHECKSUM + checksum(lines) + "\n";
     }

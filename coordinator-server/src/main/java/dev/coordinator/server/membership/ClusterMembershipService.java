@@ -192,7 +192,7 @@ public final class ClusterMembershipService {
                                     MembershipRejection.QUORUM_AT_RISK,
                                     "node " + self + " must not be stopped: without it only "
                                             + candidates.countAvailable()
-                                            + " of " + voters.size() + " voters remain, which is no quorum"
+                                            + " of " + voters.size() + " voters remain, which is not a quorum"
                                             + (why.isEmpty() ? "" : "; " + why));
                         } else {
                             callback.accept(new MembershipResult.Accepted(roster));

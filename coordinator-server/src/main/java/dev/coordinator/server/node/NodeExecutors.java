@@ -41,7 +41,7 @@ final class NodeExecutors implements AutoCloseable {
 
     /** Writes log lines. */
     private final ExecutorService logWriter = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_LINES), named("lines"));
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_LINES), named("log-writer"));
 
     private static ThreadFactory named(String name) {
         return new ThreadFactoryBuilder()

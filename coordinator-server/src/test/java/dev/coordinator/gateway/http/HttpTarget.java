@@ -71,14 +71,14 @@ public final class HttpTarget implements FuzzTarget {
                 connection.writeInbound(piece);
             }
         }
-        StringBuilder said = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         for (ByteBuf out = connection.readOutbound(); out != null; out = connection.readOutbound()) {
-            said.append(out.toString(StandardCharsets.UTF_8));
+            output.append(out.toString(StandardCharsets.UTF_8));
             out.release();
         }
         boolean isOver = !connection.isOpen();
         connection.finishAndReleaseAll();
-        return CLOCK.matcher(said).replaceAll("") + (isOver ? "closed" : "open");
+        return CLOCK.matcher(output).replaceAll("") + (isOver ? "closed" : "open");
     }
 
     @Override

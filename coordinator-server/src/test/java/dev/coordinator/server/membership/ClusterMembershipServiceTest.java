@@ -322,7 +322,7 @@ final class ClusterMembershipServiceTest {
         assertRejected(
                 checkSafeToStop(three),
                 MembershipRejection.QUORUM_AT_RISK,
-                "1 of 3 voters remain, which is no quorum; n3 does not respond");
+                "1 of 3 voters remain, which is not a quorum; n3 does not respond");
 
         introduce(3, true);
         assertRejected(checkSafeToStop(three), MembershipRejection.QUORUM_AT_RISK, "; n3 is being drained");

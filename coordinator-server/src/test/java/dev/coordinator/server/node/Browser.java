@@ -103,8 +103,8 @@ final class Browser implements AutoCloseable {
     }
 
     private Optional<String> port() throws IOException {
-        Matcher said = STARTED.matcher(Files.readString(folder.resolve("driver.log")));
-        return said.find() ? Optional.of(said.group(1)) : Optional.empty();
+        Matcher output = STARTED.matcher(Files.readString(folder.resolve("driver.log")));
+        return output.find() ? Optional.of(output.group(1)) : Optional.empty();
     }
 
     void go(String url) throws IOException, InterruptedException {

@@ -51,7 +51,7 @@ final class ConfigureCommandTest {
         assertThat(written.self().api()).hasToString("127.0.0.1:" + ports.get(0));
         assertThat(written.self().raft()).hasToString("127.0.0.1:" + (ports.get(0) + 1));
         assertThat(written.cluster().id()).hasSize(32);
-        assertThat(said.toString())
+        assertThat(output.toString())
                 .contains("Start the node: coordinator-server --config " + folder.resolve("etc-n1/coordinator.yaml"));
         assertThat(folder.resolve("data-n1/identity")).exists();
     }
@@ -83,7 +83,7 @@ final class ConfigureCommandTest {
     void withoutAnAuthorityTheClusterIdMustBeGiven() {
         assertThat(configure("n1", "--cluster", nodes("n1", "n2"))).isEqualTo(ServerExitStatus.USAGE);
 
-        assertThat(said.toString()).containsPattern("Add this on every node: --cluster-id [0-9a-f]{32}");
+        assertThat(output.toString()).containsPattern("Add this on every node: --cluster-id [0-9a-f]{32}");
         assertThat(folder).isEmptyDirectory();
     }
 
@@ -91,7 +91,7 @@ final class ConfigureCommandTest {
     void addressesOfOtherMachinesNeedTls() {
         assertThat(configure("n1", "--cluster", "n1=192.0.2.1")).isEqualTo(ServerExitStatus.USAGE);
 
-        assertThat(said.toString()).contains("Other machines can connect to 192.0.2.1:7400");
+        assertThat(output.toString()).contains("Other machines can connect to 192.0.2.1:7400");
     }
 
     @Test
@@ -103,7 +103,7 @@ final class ConfigureCommandTest {
         assertThat(configure("n1", "--cluster", nodes("n1"))).isZero();
 
         assertThat(configure("n1", "--cluster", nodes("n1"))).isEqualTo(ServerExitStatus.USAGE);
-        assertThat(said.toString()).contains("--overwrite");
+        assertThat(output.toString()).contains("--overwrite");
     }
 
     /** Without {@code api.access}, everybody with a certificate could do everything. */
@@ -132,13 +132,13 @@ final class ConfigureCommandTest {
         NodeConfiguration before = read("n1");
 
         assertThat(configure("n1", append(options, "--overwrite")))
-                .as(said.toString())
+                .as(output.toString())
                 .isZero();
 
         assertThat(read("n1")).isEqualTo(before);
         assertThat(read("n1").api().access()).contains(access);
         assertThat(folder.resolve("etc-n1/coordinator.yaml.old")).hasContent(edited);
-        assertThat(said.toString()).contains("coordinator.yaml.old");
+        assertThat(output.toString()).contains("coordinator.yaml.old");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
 
         String id = before.cluster().id();
@@ -154,7 +154,7 @@ final class ConfigureCommandTest {
 
         assertThat(configure("n1", "--cluster", nodes("n1"), "--overwrite")).isNotZero();
 
-        assertThat(said.toString()).contains("did you mean api.access?");
+        assertThat(output.toString()).contains("did you mean api.access?");
         assertThat(file).hasContent("api: {acces: rules.yaml}\n");
         assertThat(folder.resolve("data-n1")).doesNotExist();
     }
@@ -166,7 +166,7 @@ final class ConfigureCommandTest {
             "--cluster", nodes("n1"), "--tls", certificates("one").toString()
         };
         assertThat(configure("n1", append(options, "--access", rules.toString())))
-                .as(said.toString())
+                .as(output.toString())
                 .isZero();
 
         Path copy = folder.resolve("etc-n1/access.yaml");
@@ -201,11 +201,11 @@ final class ConfigureCommandTest {
         Path rules = Files.writeString(folder.resolve("rules.yaml"), "grant: []\n");
         assertThat(configure("n1", "--cluster", nodes("n1"), "--access", rules.toString()))
                 .isNotZero();
-        assertThat(said.toString()).contains(rules + ":1:1: grant");
+        assertThat(output.toString()).contains(rules + ":1:1: grant");
 
         assertThat(configure("n1", "--cluster", nodes("n1"), "--access", folder + "/missing.yaml"))
                 .isNotZero();
-        assertThat(said.toString()).contains("missing.yaml: does not exist");
+        assertThat(output.toString()).contains("missing.yaml: does not exist");
         assertThat(folder).isDirectoryNotContaining("glob:**n1");
     }
 
@@ -225,7 +225,7 @@ final class ConfigureCommandTest {
         assertThat(configure("n1", "--cluster", nodes("n1"), "--access", rules.toString()))
                 .isNotZero();
 
-        assertThat(said.toString()).contains(folder.resolve("etc-n1/issuer.pem") + " does not exist");
+        assertThat(output.toString()).contains(folder.resolve("etc-n1/issuer.pem") + " does not exist");
         assertThat(folder.resolve("etc-n1")).isEmptyDirectory();
         assertThat(folder.resolve("data-n1")).doesNotExist();
     }
@@ -252,14 +252,14 @@ final class ConfigureCommandTest {
 
         assertThat(configure("n1", "--cluster", "n1=127.0.0.11", "--tls", pki)).isEqualTo(ServerExitStatus.USAGE);
 
-        assertThat(said.toString())
+        assertThat(output.toString())
                 .contains("api.tls.certificate is for DNS:localhost, IP:127.0.0.1, and not for 127.0.0.11")
                 .contains("raft.tls.certificate is for");
         assertThat(folder.resolve("data-n1")).doesNotExist();
         assertThat(folder.resolve("etc-n1")).isEmptyDirectory();
     }
 
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     private static String[] append(String[] options, String... more) {
         return Stream.concat(Stream.of(options), Stream.of(more)).toArray(String[]::new);
@@ -275,7 +275,7 @@ final class ConfigureCommandTest {
                 "--data",
                 folder.resolve("data-" + node).toString()));
         whole.addAll(List.of(options));
-        PrintWriter writer = new PrintWriter(said, true);
+        PrintWriter writer = new PrintWriter(output, true);
         return new CommandLine(new ServerCommand())
                 .setOut(writer)
                 .setErr(writer)

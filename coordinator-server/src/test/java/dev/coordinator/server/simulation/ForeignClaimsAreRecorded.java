@@ -75,10 +75,10 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
     }
 
     private void check(AppliedCommand appliedCommand, InstanceKey who) {
-        if (!(appliedCommand.speaker().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed said)) {
+        if (!(appliedCommand.speaker().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed output)) {
             return;
         }
-        ClaimedEpoch claim = new ClaimedEpoch(who, said.number());
+        ClaimedEpoch claim = new ClaimedEpoch(who, output.number());
         if (!granted.contains(claim) && !recorded.contains(claim) && canBeKnown(claim)) {
             require(
                     appliedCommand

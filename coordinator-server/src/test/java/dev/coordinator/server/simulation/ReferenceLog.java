@@ -131,7 +131,7 @@ final class ReferenceLog {
                 index,
                 entryTimestamp,
                 entry,
-                command.flatMap(said -> commandResult.map(what -> new AppliedCommand.ProcessedCommand(said, what))),
+                command.flatMap(output -> commandResult.map(what -> new AppliedCommand.ProcessedCommand(output, what))),
                 changes,
                 before,
                 machine);

@@ -150,25 +150,25 @@ final class ScenarioRunner {
         return lines;
     }
 
-    private List<String> applied(long stampMillis, List<ScenarioRoles.Line> said) {
+    private List<String> applied(long stampMillis, List<ScenarioRoles.Line> output) {
         ScenarioEntry scenarioEntry = new ScenarioEntry(
                 new EntryTimestamp(new ClusterTime(stampMillis), now),
-                said.stream().map(ScenarioRoles.Line::command).toList());
+                output.stream().map(ScenarioRoles.Line::command).toList());
         ScenarioCluster.Outcome outcome = scenarioCluster.apply(scenarioEntry);
         observer.onEntry(this, scenarioEntry, outcome);
         List<String> lines = new ArrayList<>();
-        for (int i = 0; i < said.size(); i++) {
+        for (int i = 0; i < output.size(); i++) {
             CommandResult commandResult = outcome.commandResults().get(i);
             if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-                said.get(i).receiver().ifPresent(speaker -> speaker.receive(checkInResult));
+                output.get(i).receiver().ifPresent(speaker -> speaker.receive(checkInResult));
             }
-            lines.add(ScenarioOutput.decision(said.get(i).who(), commandResult));
+            lines.add(ScenarioOutput.decision(output.get(i).who(), commandResult));
         }
         for (Change change : outcome.changes()) {
             assertThat(change.wallMillis()).isEqualTo(now);
             lines.add("! " + ScenarioOutput.change(change));
         }
-        lines.addAll(leaseStates(outcome, said.isEmpty()));
+        lines.addAll(leaseStates(outcome, output.isEmpty()));
         return lines;
     }
 

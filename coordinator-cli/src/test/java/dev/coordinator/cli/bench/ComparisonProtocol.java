@@ -10,17 +10,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
-/** What is said to servers of other kinds: messages of a few bytes, each answered by one. */
-final class Foreign {
+/** Requests for the servers that benchmarks compare with, such as etcd. */
+final class ComparisonProtocol {
 
     private static final int LEASE_ID = 1;
     private static final int GRANT_TTL = 1;
     private static final int GRANT_ID = 2;
     private static final int ANSWERED_TTL = 3;
 
-    private Foreign() {}
+    private ComparisonProtocol() {}
 
-    /** A method of no generated class. */
+    /** A gRPC method without generated classes. */
     static MethodDescriptor<byte[], byte[]> method(MethodType type, String name) {
         return MethodDescriptor.newBuilder(RawMarshaller.INSTANCE, RawMarshaller.INSTANCE)
                 .setType(type)
@@ -28,7 +28,7 @@ final class Foreign {
                 .build();
     }
 
-    /** Nothing but an answer is wanted. */
+    /** A call that only returns a response. */
     static MethodDescriptor<byte[], byte[]> echo(MethodType type) {
         return method(type, "Echo/" + type);
     }
@@ -50,12 +50,12 @@ final class Foreign {
         return message(GRANT_TTL, ttlSeconds, GRANT_ID, lease);
     }
 
-    /** Whether the answer to a keep-alive says that the lease lives on. */
+    /** Whether a keep-alive has renewed the lease. */
     static boolean isKept(byte[] answer) {
         return number(answer, ANSWERED_TTL) > 0;
     }
 
-    /** The number in a field, by the way there through messages; 0 where there is none. */
+    /** The number at a path of field numbers; 0 if it is absent. */
     static long number(byte[] message, int... path) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(message);

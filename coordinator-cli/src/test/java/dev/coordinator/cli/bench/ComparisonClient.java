@@ -16,10 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says to a server of another kind what a check-in is there: all on one stream, whose answers come in order, or a call
- * for each.
+ * Client that sends another server's equivalent of a check-in, on one stream or as single calls.
  */
-final class ForeignSpeaker implements CheckInClient {
+final class ComparisonClient implements CheckInClient {
 
     private static final int READ_AHEAD = 1024;
 
@@ -35,10 +34,10 @@ final class ForeignSpeaker implements CheckInClient {
     /**
      * To one server.
      *
-     * @param request what an instance says, always the same
-     * @param success whether an answer is the one that was hoped for
+     * @param request the constant request of an instance
+     * @param success whether a response reports success
      */
-    ForeignSpeaker(
+    ComparisonClient(
             ManagedChannel channel,
             EventLoop loop,
             ResponseListener responseListener,

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sample cluster with pools in every state. */
-final class Scene {
+final class SampleCluster {
 
     static final TimePoint READ = new TimePoint(
             1_000_000, Instant.ofEpochSecond(Samples.NOON.getSeconds()).plusSeconds(600));
 
-    private Scene() {}
+    private SampleCluster() {}
 
     /** This much later. */
     static TimePoint after(long millis) {

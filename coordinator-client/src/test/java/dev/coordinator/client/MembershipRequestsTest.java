@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Requests of an instance: session handles, times, missing responses, and leaving. */
-final class ConversationTest {
+final class MembershipRequestsTest {
 
     private final Scenario it = Scenario.started();
 
@@ -124,10 +124,10 @@ final class ConversationTest {
     void leavingAfterTheLeaseHasEndedStillWaitsForTheStop() {
         it.response(1, primary(7, 40_000));
         it.pass(Duration.ofSeconds(41));
-        int said = it.sent.size();
+        int output = it.sent.size();
 
         it.leave();
-        assertThat(it.sent).hasSize(said);
+        assertThat(it.sent).hasSize(output);
 
         it.stopped();
         assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);

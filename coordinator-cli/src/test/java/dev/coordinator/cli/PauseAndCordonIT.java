@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * handover waits until the next command.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class HoldingBackIT {
+class PauseAndCordonIT {
 
     private static final String POOL = "batch";
 
@@ -148,12 +148,12 @@ class HoldingBackIT {
     void keysAreRotatedAndTheNodesHaveNoHistoryYet() throws Exception {
         assertThat(cli.runJson("cluster", "history").getAsJsonArray("changes")).isEmpty();
         JsonArray before = keys();
-        assertThat(before).hasSize(3).noneMatch(HoldingBackIT::isRetiring);
+        assertThat(before).hasSize(3).noneMatch(PauseAndCordonIT::isRetiring);
 
         cli.runOk("cluster", "rotate-keys", "--comment", "yearly");
 
         await().atMost(ClusterFixture.PATIENCE)
-                .until(this::keys, keys -> keys.asList().stream().anyMatch(HoldingBackIT::isRetiring));
+                .until(this::keys, keys -> keys.asList().stream().anyMatch(PauseAndCordonIT::isRetiring));
         assertThat(keys()).isNotEqualTo(before);
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class PreferencesTest {
+class GlobalOptionsTest {
 
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
@@ -35,7 +35,7 @@ class PreferencesTest {
     private final FakeNode node = new FakeNode();
     private final CliRunner cli = new CliRunner();
 
-    PreferencesTest() {
+    GlobalOptionsTest() {
         node.answers(PoolServiceGrpc.getListPoolsMethod(), question -> ListPoolsResponse.getDefaultInstance());
     }
 
