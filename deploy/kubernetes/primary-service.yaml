@@ -25,11 +25,18 @@ spec:
       labels: {app: reports}
     spec:
       serviceAccountName: reports
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: reports
-          image: registry.example/reports # Your application. It listens on port 8080.
+          image: registry.example/reports:VERSION # Your application. It listens on port 8080.
+          securityContext: &restricted
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
         - name: primary
-          image: coordinator # docs/operate/containers.md
+          image: registry.example/coordinator:VERSION # docs/operate/containers.md
+          securityContext: *restricted
           command: [bash, /opt/coordinator/deploy/kubernetes/label-primary]
           args:
             - --pool=reports
@@ -39,8 +46,16 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            - name: COORDCTL_ENDPOINTS
-              value: coordinator:7400
+            - {name: COORDCTL_ENDPOINTS, value: "coordinator:7400"}
+            # For a cluster without TLS, remove these three and the volume.
+            - {name: COORDCTL_CA, value: /tls/ca.crt}
+            - {name: COORDCTL_CERT, value: /tls/tls.crt}
+            - {name: COORDCTL_KEY, value: /tls/tls.key}
+          volumeMounts:
+            - {name: tls, mountPath: /tls, readOnly: true}
+      volumes:
+        - name: tls
+          secret: {secretName: coordinator-client}
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -1,5 +1,6 @@
-# Image that the cluster can pull: docs/operate/containers.md
-image: coordinator
+# Image that the cluster can pull: docs/operate/containers.md. Default: coordinator:VERSION. Without a version,
+# Kubernetes pulls at each start, so a restart may upgrade a node.
+image: ""
 imagePullSecrets: []
 
 # Nodes of a new cluster, 3 or 5. Never change it later.
@@ -23,6 +24,8 @@ insecure: false
 
 # Other keys of docs/reference/configuration.md, for example: {raft.election_timeout: 1s}
 settings: {}
+# Secret with files that settings name, such as access rules. They are in /etc/coordinator/files.
+files: ""
 
 storage:
   size: 5Gi
@@ -34,10 +37,11 @@ resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 1Gi}
 
-# Whether pods wait if there are fewer machines or zones than nodes: ScheduleAnyway or DoNotSchedule.
+# ScheduleAnyway: spread the pods if possible. DoNotSchedule: a pod waits until it has a machine of its own, in a zone with
+# the fewest pods. The machines then need the label topology.kubernetes.io/zone.
 spread: ScheduleAnyway
 
-# Who may connect to the API and HTTP ports, as in a NetworkPolicy. Default: all pods of the namespace.
+# Who may connect to the API and HTTP ports, as in a NetworkPolicy. Default: all pods of the namespace. Empty: none.
 clients:
   - podSelector: {}
 

@@ -40,10 +40,13 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "coordinator.selector" . | nindent 14 }}
-    - from: {{- toYaml .Values.clients | nindent 8 }}
+    {{- /* A rule with an empty list would admit every address. */}}
+    {{- with .Values.clients }}
+    - from: {{- toYaml . | nindent 8 }}
       ports:
         - {port: grpc}
         - {port: http}
+    {{- end }}
 ---
 # Drained machines take down one node at a time.
 apiVersion: policy/v1

@@ -43,12 +43,16 @@ spec:
         - topologyKey: {{ . }}
           maxSkew: 1
           whenUnsatisfiable: {{ $.Values.spread }}
+          {{- if and (eq $.Values.spread "DoNotSchedule") (eq . "kubernetes.io/hostname") }}
+          # With fewer machines than a cluster can have nodes, maxSkew is the limit of each machine.
+          minDomains: 9
+          {{- end }}
           labelSelector:
             matchLabels: {{- include "coordinator.selector" $ | nindent 14 }}
         {{- end }}
       containers:
         - name: node
-          image: {{ .Values.image | quote }}
+          image: {{ .Values.image | default (print "coordinator:" .Chart.AppVersion) | quote }}
           command: [bash, -c]
           args:
             - |
@@ -75,22 +79,22 @@ spec:
                 {id: {{ $name }}-{{ $i }}, raft: "{{ $host }}:7401", api: "{{ $host }}:7400"},
                 {{- end }}
                 ]
+            {{- $settings := dict "insecure" true }}
             {{- if $tls }}
-            {{- range $key, $file := dict
-                "API_TLS_CERTIFICATE" "tls.crt" "API_TLS_KEY" "tls.key" "API_TLS_CLIENT_CA" "ca.crt"
-                "RAFT_TLS_CERTIFICATE" "tls.crt" "RAFT_TLS_KEY" "tls.key" "RAFT_TLS_CA" "ca.crt" }}
-            - name: COORDINATOR_{{ $key }}
-              value: /etc/coordinator/tls/{{ $file }}
+            {{- $ca := "/etc/coordinator/tls/ca.crt" }}
+            {{- $certificate := "/etc/coordinator/tls/tls.crt" }}
+            {{- $key := "/etc/coordinator/tls/tls.key" }}
+            {{- $settings = dict "api.tls.client_auth" "required"
+                "api.tls.certificate" $certificate "api.tls.key" $key "api.tls.client_ca" $ca
+                "raft.tls.certificate" $certificate "raft.tls.key" $key "raft.tls.ca" $ca }}
+            # coordctl in this pod also connects to the other nodes.
+            - {name: COORDCTL_CA, value: {{ $ca }}}
+            - {name: COORDCTL_CERT, value: {{ $certificate }}}
+            - {name: COORDCTL_KEY, value: {{ $key }}}
             {{- end }}
-            - name: COORDINATOR_API_TLS_CLIENT_AUTH
-              value: required
-            {{- else }}
-            - name: COORDINATOR_INSECURE
-              value: "true"
-            {{- end }}
-            {{- range $key, $value := .Values.settings }}
+            {{- range $key, $value := mergeOverwrite $settings .Values.settings }}
             - name: COORDINATOR_{{ $key | replace "." "_" | upper }}
-              value: {{ $value | quote }}
+              value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
             {{- end }}
           ports:
             - {name: grpc, containerPort: 7400}
@@ -124,12 +128,19 @@ spec:
             {{- if $tls }}
             - {name: tls, mountPath: /etc/coordinator/tls, readOnly: true}
             {{- end }}
+            {{- if .Values.files }}
+            - {name: files, mountPath: /etc/coordinator/files, readOnly: true}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
         {{- if $tls }}
         - name: tls
           secret: {secretName: {{ $tls }}, defaultMode: 0440}
+        {{- end }}
+        {{- with .Values.files }}
+        - name: files
+          secret: {secretName: {{ . }}, defaultMode: 0440}
         {{- end }}
   volumeClaimTemplates:
     - metadata:
