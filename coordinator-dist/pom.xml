@@ -257,7 +257,11 @@
                   <snapshotBuildId>SNAPSHOT</snapshotBuildId>
                   <skipSigning>true</skipSigning>
                   <requires>
-                    <require>java-headless ge 1:17</require>
+                    <!-- Only the default Java of a system provides java-headless. In Red Hat 8, that is too old. -->
+                    <require>
+                      <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
+                    </require>
+                    <require>diffutils</require>
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>
