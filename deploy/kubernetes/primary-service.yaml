@@ -46,11 +46,19 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - {name: POD_SELECTOR, value: app=reports} # The pods of this pool.
             - {name: COORDCTL_ENDPOINTS, value: "coordinator:7400"}
             # For a cluster without TLS, remove these three and the volume.
             - {name: COORDCTL_CA, value: /tls/ca.crt}
             - {name: COORDCTL_CERT, value: /tls/tls.crt}
             - {name: COORDCTL_KEY, value: /tls/tls.key}
+          # Takes the pod out of the Service if its label can't be removed.
+          readinessProbe:
+            exec:
+              command: [bash, /opt/coordinator/deploy/kubernetes/label-primary, --ready]
+            periodSeconds: 3
+            timeoutSeconds: 5
+            failureThreshold: 2
           volumeMounts:
             - {name: tls, mountPath: /tls, readOnly: true}
       volumes:
@@ -69,7 +77,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [pods]
-    verbs: [patch]
+    verbs: [list, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

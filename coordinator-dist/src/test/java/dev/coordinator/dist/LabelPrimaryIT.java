@@ -2,8 +2,10 @@ package dev.coordinator.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,78 +28,137 @@ final class LabelPrimaryIT {
 
     private static final Path SCRIPT =
             Path.of("../deploy/kubernetes/label-primary").toAbsolutePath().normalize();
-    private static final String POD = "PATCH /api/v1/namespaces/shop/pods/reports-7 Bearer s3cret ";
+    private static final String PODS = "/api/v1/namespaces/shop/pods";
+    private static final String LIST = "GET " + PODS
+            + "?pretty=false&includeObject=None&labelSelector=app=reports,coordinator.dev/role=primary Bearer s3cret ";
+    private static final String SET = patch("reports-7", "\"primary\"");
+    private static final String REMOVE = patch("reports-7", "null");
 
-    /** Starts the program, and ends it as {@code coordctl} does when the lease ends: once the pod has its label. */
+    /** Starts the program. Once the pod has its label, runs the probe, and ends the program as at the end of a lease. */
     private static final String COORDCTL = """
             #!/bin/bash
             echo "$@" >"${0%/*}/arguments"
             while [[ $1 != -- ]]; do shift; done
             shift
             setsid "$@" &
-            until [[ -e ${0%/*}/labelled ]]; do sleep 0.01; done
-            kill -- -$!
+            until [[ -e ${0%/*}/labelled ]] || ((SECONDS > 50)); do sleep 0.01; done
+            "$1" "$2" --ready
+            probe=$?
+            kill -s "$SIGNAL" -- -$!
             wait $!
+            status=$?
+            flock --wait 50 "$TMPDIR/label-primary.lock" true
+            exit $((probe + status))
             """;
 
     @TempDir
     private Path folder;
 
-    @Test
-    void podHasTheLabelOnlyWhileTheProgramRuns() throws Exception {
+    private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+    private volatile Predicate<String> fails = request -> false;
+    private volatile String labelledPods = "";
+    private String signal = "TERM";
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", this::respond);
+        server.start();
         InstalledTools.require("curl");
         Files.writeString(folder.resolve("coordctl"), COORDCTL);
         Files.setPosixFilePermissions(folder.resolve("coordctl"), PosixFilePermissions.fromString("rwx------"));
         Files.writeString(folder.resolve("token"), "s3cret");
         Files.writeString(folder.resolve("namespace"), "shop");
         Files.createFile(folder.resolve("ca.crt"));
-        Queue<String> requests = new ConcurrentLinkedQueue<>();
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
-            String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            requests.add(String.join(
-                    " ",
-                    exchange.getRequestMethod(),
-                    exchange.getRequestURI().toString(),
-                    exchange.getRequestHeaders().getFirst("Authorization"),
-                    body));
-            // The first request of each kind fails.
-            boolean failed =
-                    requests.stream().filter(each -> each.endsWith(body)).count() == 1;
-            exchange.sendResponseHeaders(failed ? 503 : 200, -1);
-            exchange.close();
-            if (!failed && body.contains("\"primary\"")) {
-                Files.createFile(folder.resolve("labelled"));
-            }
-        });
-        server.start();
-        try {
-            ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString(), "--pool=reports", "--id=reports-7")
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("log").toFile());
-            builder.environment()
-                    .putAll(Map.of(
-                            "PATH",
-                            folder + ":" + System.getenv("PATH"),
-                            "POD_NAME",
-                            "reports-7",
-                            "KUBERNETES_SERVICE_HOST",
-                            "fd00::1",
-                            "KUBERNETES_SERVICE_ACCOUNT",
-                            folder.toString(),
-                            "KUBERNETES_API",
-                            "http://127.0.0.1:" + server.getAddress().getPort()));
-            Process process = builder.start();
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue())
-                    .as(Files.readString(folder.resolve("log")))
-                    .isZero();
-        } finally {
-            server.stop(0);
-        }
-        String removed = POD + "{\"metadata\":{\"labels\":{\"coordinator.dev/role\":null}}}";
-        String set = POD + "{\"metadata\":{\"labels\":{\"coordinator.dev/role\":\"primary\"}}}";
-        assertThat(requests).containsExactlyElementsOf(List.of(removed, removed, set, set, removed));
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void podHasTheLabelOnlyWhileTheProgramRuns() throws Exception {
+        fails = this::isFirst;
+
+        assertExits(0, "--pool=reports", "--id=reports-7");
+
+        assertThat(requests).containsExactly(REMOVE, REMOVE, LIST, LIST, SET, LIST, SET, REMOVE);
         assertThat(folder.resolve("arguments")).content().startsWith("run --pool=reports --id=reports-7 -- ");
+    }
+
+    @Test
+    void podGetsTheLabelOnlyAfterTheLastPrimaryHasLostIt() throws Exception {
+        String removeOther = patch("reports-3", "null");
+        labelledPods = "{\"cells\":[\"reports-3\",\"2/2\",\"Running\"],\"object\":null}";
+        fails = request -> request.equals(removeOther) && isFirst(request);
+
+        assertExits(0, "--pool=reports");
+
+        assertThat(requests).containsExactly(REMOVE, LIST, removeOther, LIST, removeOther, SET, REMOVE);
+    }
+
+    @Test
+    void podIsNotReadyWhileItHasTheLabelWithoutTheLease() throws Exception {
+        signal = "KILL";
+        assertExits(137, "--pool=reports");
+        requests.clear();
+        fails = this::isFirst;
+
+        assertExits(22, "--ready");
+        assertExits(0, "--ready");
+        assertExits(0, "--ready");
+
+        assertThat(requests).containsExactly(REMOVE, REMOVE);
+    }
+
+    private static String patch(String pod, String value) {
+        return "PATCH %s/%s Bearer s3cret {\"metadata\":{\"labels\":{\"coordinator.dev/role\":%s}}}"
+                .formatted(PODS, pod, value);
+    }
+
+    private boolean isFirst(String request) {
+        return requests.stream().filter(request::equals).count() == 1;
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        String request = String.join(
+                " ",
+                exchange.getRequestMethod(),
+                exchange.getRequestURI().getSchemeSpecificPart(),
+                exchange.getRequestHeaders().getFirst("Authorization"),
+                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+        requests.add(request);
+        boolean failed = fails.test(request);
+        try (exchange) {
+            exchange.sendResponseHeaders(failed ? 503 : 200, 0);
+            exchange.getResponseBody().write(("{\"rows\":[" + labelledPods + "]}").getBytes(StandardCharsets.UTF_8));
+        }
+        if (!failed && request.equals(SET)) {
+            Files.createFile(folder.resolve("labelled"));
+        }
+    }
+
+    private void assertExits(int status, String... arguments) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile());
+        builder.command().addAll(List.of(arguments));
+        Map<String, String> environment = builder.environment();
+        environment.put("PATH", folder + ":" + System.getenv("PATH"));
+        environment.put("TMPDIR", folder.toString());
+        environment.put("SIGNAL", signal);
+        environment.put("POD_NAME", "reports-7");
+        environment.put("POD_SELECTOR", "app=reports");
+        environment.put("KUBERNETES_SERVICE_HOST", "fd00::1");
+        environment.put("KUBERNETES_SERVICE_ACCOUNT", folder.toString());
+        environment.put(
+                "KUBERNETES_API", "http://127.0.0.1:" + server.getAddress().getPort());
+        Process process = builder.start();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.exitValue())
+                .as(Files.readString(folder.resolve("log")))
+                .isEqualTo(status);
     }
 }
