@@ -145,7 +145,7 @@ spec:
               app.kubernetes.io/instance: coordinator
       containers:
         - name: node
-          image: "coordinator"
+          image: "coordinator:0.1.0-SNAPSHOT"
           command: [bash, -c]
           args:
             - |

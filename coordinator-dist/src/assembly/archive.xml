@@ -68,6 +68,9 @@
         <include>prometheus/*</include>
         <include>systemd/*</include>
       </includes>
+      <excludes>
+        <exclude>kubernetes/test*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

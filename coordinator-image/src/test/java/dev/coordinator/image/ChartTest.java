@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.DeserializationFeature;
@@ -106,6 +107,55 @@ final class ChartTest {
         assertThat(configuration.api().tls().isOn()).isTrue();
     }
 
+    @Test
+    void settingsKeepTheirFormAndReplaceThoseOfTheChart(@TempDir Path folder) throws Exception {
+        List<HasMetadata> objects = render(folder, """
+                tls: {secret: pki}
+                settings:
+                  raft.snapshot_entries: 2000000
+                  api.tls.client_auth: optional
+                  api.access: /etc/coordinator/files/access.yaml
+                  webhooks: [{name: chat, url: "https://chat.example", secret_files: [/etc/coordinator/files/chat]}]
+                """);
+
+        assertThat(environment(objects))
+                .containsEntry("COORDINATOR_RAFT_SNAPSHOT_ENTRIES", "2000000")
+                .containsEntry("COORDINATOR_API_TLS_CLIENT_AUTH", "optional");
+        assertThat(configuration(objects).webhooks()).hasSize(1);
+    }
+
+    @Test
+    void coordctlInAPodUsesTheCertificateOfItsNode(@TempDir Path folder) throws IOException {
+        Map<String, String> environment = environment(render(folder, "tls: {secret: pki}"));
+
+        assertThat(environment)
+                .containsEntry("COORDCTL_CA", environment.get("COORDINATOR_RAFT_TLS_CA"))
+                .containsEntry("COORDCTL_CERT", environment.get("COORDINATOR_API_TLS_CERTIFICATE"))
+                .containsEntry("COORDCTL_KEY", environment.get("COORDINATOR_API_TLS_KEY"));
+    }
+
+    @Test
+    void withoutClientsNoRuleAdmitsEveryAddress(@TempDir Path folder) throws IOException {
+        NetworkPolicy policy = first(NetworkPolicy.class, render(folder, "{insecure: true, clients: []}"));
+
+        assertThat(policy.getSpec().getIngress())
+                .singleElement()
+                .satisfies(rule -> assertThat(rule.getFrom()).isNotEmpty());
+    }
+
+    private static List<HasMetadata> render(Path folder, String values) throws IOException {
+        Path file = Files.writeString(folder.resolve("values.yaml"), values);
+        return objects(template().withName("ha").withValuesFile(file).call());
+    }
+
+    private static <T> T first(Class<T> kind, List<HasMetadata> objects) {
+        return objects.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static TemplateCommand template() {
         return new Helm(CHART).template().withName("coordinator").withNamespace("default");
     }
@@ -124,12 +174,13 @@ final class ChartTest {
 
     /** Configuration of the first pod. */
     private static NodeConfiguration configuration(List<HasMetadata> objects) throws Exception {
-        StatefulSet set = objects.stream()
-                .filter(StatefulSet.class::isInstance)
-                .map(StatefulSet.class::cast)
-                .findFirst()
-                .orElseThrow();
+        return ConfigurationLoader.load(DEPLOY.resolve("container/coordinator.yaml"), environment(objects), List.of());
+    }
+
+    private static Map<String, String> environment(List<HasMetadata> objects) {
+        StatefulSet set = first(StatefulSet.class, objects);
         Container node = set.getSpec().getTemplate().getSpec().getContainers().get(0);
+        assertThat(node.getEnv()).extracting(EnvVar::getName).doesNotHaveDuplicates();
         Map<String, String> environment = new TreeMap<>(Map.of("COORDINATOR_NODE_DATA_DIR", "/var/lib/coordinator"));
         Map<String, String> pod = Map.of("metadata.name", "ha-0", "metadata.namespace", "prod");
         for (EnvVar variable : node.getEnv()) {
@@ -138,6 +189,6 @@ final class ChartTest {
                     : variable.getValue().replace("$(NAMESPACE)", "prod");
             environment.put(variable.getName(), value);
         }
-        return ConfigurationLoader.load(DEPLOY.resolve("container/coordinator.yaml"), environment, List.of());
+        return environment;
     }
 }
