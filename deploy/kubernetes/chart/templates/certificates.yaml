@@ -19,7 +19,8 @@ spec:
   commonName: {{ $name }} authority
   secretName: {{ $name }}-authority
   duration: 87600h
-  privateKey: {algorithm: ECDSA, size: 256}
+  # With a new key, renewed certificates and older ones would reject each other.
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
   issuerRef: {name: {{ $name }}-self-signed, kind: Issuer}
 ---
 apiVersion: cert-manager.io/v1
