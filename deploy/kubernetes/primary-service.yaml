@@ -25,11 +25,24 @@ spec:
       labels: {app: reports}
     spec:
       serviceAccountName: reports
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: reports}
       containers:
         - name: reports
-          image: registry.example/reports # Your application. It listens on port 8080.
+          image: registry.example/reports:VERSION # Your application. It listens on port 8080.
+          securityContext: &restricted
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
         - name: primary
-          image: coordinator # docs/operate/containers.md
+          image: registry.example/coordinator:VERSION # docs/operate/containers.md
+          securityContext: *restricted
           command: [bash, /opt/coordinator/deploy/kubernetes/label-primary]
           args:
             - --pool=reports
@@ -39,8 +52,24 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            - name: COORDCTL_ENDPOINTS
-              value: coordinator:7400
+            - {name: POD_SELECTOR, value: app=reports} # The pods of this pool.
+            - {name: COORDCTL_ENDPOINTS, value: "coordinator:7400"}
+            # For a cluster without TLS, remove these three and the volume.
+            - {name: COORDCTL_CA, value: /tls/ca.crt}
+            - {name: COORDCTL_CERT, value: /tls/tls.crt}
+            - {name: COORDCTL_KEY, value: /tls/tls.key}
+          # Takes the pod out of the Service if its label can't be removed.
+          readinessProbe:
+            exec:
+              command: [bash, /opt/coordinator/deploy/kubernetes/label-primary, --ready]
+            periodSeconds: 3
+            timeoutSeconds: 5
+            failureThreshold: 2
+          volumeMounts:
+            - {name: tls, mountPath: /tls, readOnly: true}
+      volumes:
+        - name: tls
+          secret: {secretName: coordinator-client}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -54,7 +83,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [pods]
-    verbs: [patch]
+    verbs: [list, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
