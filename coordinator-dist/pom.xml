@@ -47,6 +47,11 @@
       <artifactId>rocksdbjni</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <scope>runtime</scope>
+    </dependency>
 
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -66,6 +71,11 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -94,7 +104,7 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
-            <!-- target/rocksdb/rocksdbjni-VERSION.jar -->
+            <!-- target/native/rocksdbjni-VERSION.jar -->
             <id>rocksdb</id>
             <phase>prepare-package</phase>
             <goals>
@@ -104,8 +114,25 @@
               <descriptors>
                 <descriptor>src/assembly/rocksdb.xml</descriptor>
               </descriptors>
-              <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
+              <outputDirectory>${project.build.directory}/native</outputDirectory>
               <finalName>rocksdbjni-${rocksdb.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- target/native/jna-VERSION.jar -->
+            <id>jna</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/assembly/jna.xml</descriptor>
+              </descriptors>
+              <outputDirectory>${project.build.directory}/native</outputDirectory>
+              <finalName>jna-${jna.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
             </configuration>

@@ -149,6 +149,7 @@ spec:
           command: [bash, -c]
           args:
             - |
+              rm -f /tmp/http.sock # That of a killed node would fail the liveness probe during a long start.
               start=/opt/coordinator/deploy/container/entrypoint.sh
               if ((${COORDINATOR_NODE_ID##*-} < 3)); then
                 exec bash "$start"

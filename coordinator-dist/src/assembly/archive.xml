@@ -22,12 +22,13 @@
       <outputDirectory>lib/server</outputDirectory>
       <excludes>
         <exclude>rocksdbjni-*.jar</exclude>
+        <exclude>jna-*.jar</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>target/rocksdb</directory>
+      <directory>target/native</directory>
       <outputDirectory>lib/server</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

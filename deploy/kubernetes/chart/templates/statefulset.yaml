@@ -3,6 +3,11 @@
 {{- if not (or $tls .Values.insecure) }}
 {{- fail "Set tls.certManager=true, tls.secret=NAME, or insecure=true." }}
 {{- end }}
+{{- $replicas := .Values.replicas | default .Values.nodes | int }}
+{{- if and (ne $replicas (int .Values.nodes)) (lt (min $replicas .Values.nodes) 3) }}
+{{- /* The only initial node would create a second cluster after the loss of its volume. */}}
+{{- fail (printf "To scale, nodes and replicas must be at least 3, not %v and %d." .Values.nodes $replicas) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -10,7 +15,7 @@ metadata:
   labels: {{- include "coordinator.labels" . | nindent 4 }}
 spec:
   serviceName: {{ $name }}-nodes
-  replicas: {{ .Values.replicas | default .Values.nodes }}
+  replicas: {{ $replicas }}
   # The first leader needs a majority.
   podManagementPolicy: Parallel
   # In an update, the next pod waits until this one has followed a leader for that long.
@@ -56,6 +61,7 @@ spec:
           command: [bash, -c]
           args:
             - |
+              rm -f /tmp/http.sock # That of a killed node would fail the liveness probe during a long start.
               start=/opt/coordinator/deploy/container/entrypoint.sh
               if ((${COORDINATOR_NODE_ID##*-} < {{ .Values.nodes }})); then
                 exec bash "$start"{{ if .Values.restore }} restore{{ end }}

@@ -1,6 +1,7 @@
 package dev.coordinator.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +112,38 @@ final class LabelPrimaryIT {
         assertExits(0, "--ready");
         assertExits(0, "--ready");
 
-        assertThat(requests).containsExactly(REMOVE, REMOVE);
+        assertThat(requests).as("a late request may still set the label").containsExactly(REMOVE, REMOVE, REMOVE);
+
+        requests.clear();
+        fails = request -> false;
+        Files.setLastModifiedTime(folder.resolve("label-primary.set"), FileTime.fromMillis(0));
+        assertExits(0, "--ready");
+        assertExits(0, "--ready");
+        assertThat(requests).containsExactly(REMOVE);
+    }
+
+    @Test
+    void podIsNotReadyWhileItTriesToRemoveTheLabel() throws Exception {
+        fails = REMOVE::equals;
+        Process holder = launch("--hold");
+        try {
+            await().until(() -> requests.contains(SET));
+            holder.destroy();
+            await().until(() -> requests.contains(REMOVE));
+
+            assertExits(22, "--ready");
+        } finally {
+            holder.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void podThatCannotGetTheLabelGivesUpTheLease() throws Exception {
+        fails = SET::equals;
+
+        assertExits(1, "--hold");
+
+        assertThat(requests).filteredOn(SET::equals).hasSize(10);
     }
 
     private static String patch(String pod, String value) {
@@ -140,7 +173,7 @@ final class LabelPrimaryIT {
         }
     }
 
-    private void assertExits(int status, String... arguments) throws Exception {
+    private Process launch(String... arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(SCRIPT.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile());
@@ -155,7 +188,11 @@ final class LabelPrimaryIT {
         environment.put("KUBERNETES_SERVICE_ACCOUNT", folder.toString());
         environment.put(
                 "KUBERNETES_API", "http://127.0.0.1:" + server.getAddress().getPort());
-        Process process = builder.start();
+        return builder.start();
+    }
+
+    private void assertExits(int status, String... arguments) throws Exception {
+        Process process = launch(arguments);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue())
                 .as(Files.readString(folder.resolve("log")))

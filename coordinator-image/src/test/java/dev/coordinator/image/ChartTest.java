@@ -76,6 +76,19 @@ final class ChartTest {
     }
 
     @Test
+    void scalingNeedsThreeNodes() {
+        assertThatThrownBy(() -> template()
+                        .set("insecure", true)
+                        .set("nodes", 1)
+                        .set("replicas", 3)
+                        .call())
+                .hasMessageContaining("at least 3, not 1 and 3");
+        assertThatThrownBy(() ->
+                        template().set("insecure", true).set("replicas", 1).call())
+                .hasMessageContaining("at least 3, not 3 and 1");
+    }
+
+    @Test
     void plainManifestsAreThoseOfTheChart() throws IOException {
         String header = "# Rendered from the chart, with insecure=true. ChartTest writes it with -Dgolden=write.\n";
         String rendered = header + template().set("insecure", true).call();
