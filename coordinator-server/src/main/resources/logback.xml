@@ -15,7 +15,7 @@
   <logger name="dev.coordinator.audit" level="info"/>
   <include resource="logback-audit-${log.audit:-none}.xml" optional="true"/>
 
-  <!-- Libraries speak when something is wrong; their own chatter explains no decision of ours. -->
+  <!-- Libraries log only problems. -->
   <logger name="com.alipay" level="error"/>
   <!-- These repeat themselves at every heartbeat while a node is down; the node says once that it lost it. -->
   <logger name="com.alipay.sofa.common.log" level="off"/>
@@ -23,7 +23,7 @@
   <logger name="com.alipay.sofa.jraft.core.ReplicatorGroupImpl" level="off"/>
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="off"/>
   <logger name="io.grpc" level="warn"/>
-  <!-- What is wrong with a client's frames the client is told; here it could fill the disk with it. -->
+  <!-- A client receives the errors of its frames. Logging them would let it fill the disk. -->
   <logger name="io.grpc.netty" level="error"/>
   <logger name="io.netty" level="warn"/>
   <logger name="org.rocksdb" level="warn"/>

@@ -35,7 +35,9 @@ final class DebianPackageIT {
             assertThat(file).isExecutable();
             assertThat(product.run("sh", "-n", file.toString())).isEqualTo(new Ended(0, ""));
         }
-        assertThat(product.run("dpkg-deb", "--contents", deb.toString()).said().lines())
+        assertThat(product.run("dpkg-deb", "--contents", deb.toString())
+                        .output()
+                        .lines())
                 .allMatch(line -> line.matches("[-dl]rw[-x]r[-w][-x]r[-w][-x] root/root .* \\./.*"));
 
         Ended checked = product.run(

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,17 +64,35 @@ final class DistributionIT {
     }
 
     @Test
+    void nativeLibrariesAreForLinuxOnTwoProcessors() throws Exception {
+        List<String> libraries = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(product.file("lib"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".jar")).toList()) {
+                try (ZipFile jar = new ZipFile(file.toFile())) {
+                    jar.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.matches(".*\\.(so|a|dll|jnilib|dylib)"))
+                            .forEach(libraries::add);
+                }
+            }
+        }
+
+        assertThat(libraries).hasSize(6).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
+    }
+
+    @Test
     void coordctlMakesItsArchiveOfClassesAndRunsWithIt() throws Exception {
         String coordctl = product.file("bin/coordctl").toString();
 
         Ended made = product.runWith("COORDCTL_ARCHIVE=make", coordctl);
         assertThat(made.status()).isZero();
-        assertThat(made.said()).startsWith("Made ").hasLineCount(1);
+        assertThat(made.output()).startsWith("Made ").hasLineCount(1);
 
         assertThat(product.file("lib/coordctl-" + System.getProperty("java.version") + ".jsa"))
                 .isNotEmptyFile();
         Ended loading = product.runWith("COORDCTL_JAVA_OPTS=-Xlog:class+load:stdout", coordctl, "version");
-        assertThat(loading.said())
+        assertThat(loading.output())
                 .containsPattern("dev\\.coordinator\\.cli\\.Coordctl source: shared objects file")
                 .containsPattern("picocli\\.CommandLine source: shared objects file");
     }
@@ -84,7 +104,7 @@ final class DistributionIT {
         assertThat(product.runWith("COORDINATOR_ARCHIVE=make", server)).isEqualTo(new Ended(0, ""));
 
         Ended loading = product.runWith("COORDINATOR_JAVA_OPTS=-Xlog:class+load:stdout", server, "--version");
-        assertThat(loading.said())
+        assertThat(loading.output())
                 .containsPattern("dev\\.coordinator\\.server\\.node\\.Main source: shared objects file");
     }
 
@@ -108,7 +128,7 @@ final class DistributionIT {
             Ended granted = checkIn("127.0.0.1:" + ports.get(0));
 
             assertThat(granted.status()).as(Files.readString(log)).isZero();
-            assertThat(granted.said()).contains("primary");
+            assertThat(granted.output()).contains("primary");
         } finally {
             server.destroy();
             if (!server.waitFor(40, SECONDS)) {
@@ -204,7 +224,7 @@ final class DistributionIT {
 
         Ended ended = product.run(analyzer.toString(), "security", "--offline=yes", "--threshold=20", unit);
 
-        assertThat(ended.status()).as(ended.said()).isZero();
+        assertThat(ended.status()).as(ended.output()).isZero();
     }
 
     @Test
@@ -255,7 +275,7 @@ final class DistributionIT {
                 product.archive().toString());
 
         assertThat(listed.status()).isZero();
-        assertThat(listed.said().lines())
+        assertThat(listed.output().lines())
                 .hasSizeGreaterThan(100)
                 .allMatch(line ->
                         line.matches("[-d]rw[-x]r-[-x]r-[-x] root/root +\\d+ 2026-01-01 00:00:00 coordinator-.*"));

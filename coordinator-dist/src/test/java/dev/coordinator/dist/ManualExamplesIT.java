@@ -111,7 +111,7 @@ final class ManualExamplesIT {
                 coordctl certs /etc/coordinator/tls --node n1=127.0.0.1 --client ops
                 coordinator-server bootstrap --config /etc/coordinator/coordinator.yaml
                 """, "ends");
-        assertThat(prepared.status()).as(prepared.said()).isZero();
+        assertThat(prepared.status()).as(prepared.output()).isZero();
         NODES.add(product.start(
                 scratch.resolve("nodes.log"),
                 product.file("bin/coordinator-server").toString(),
@@ -126,7 +126,7 @@ final class ManualExamplesIT {
             assertThat(NODES).as(Files.readString(scratch.resolve("nodes.log"))).allMatch(Process::isAlive);
             ended = run(script, "ends");
         }
-        assertThat(ended.status()).as(ended.said()).isZero();
+        assertThat(ended.status()).as(ended.output()).isZero();
     }
 
     @AfterAll
@@ -158,10 +158,10 @@ final class ManualExamplesIT {
         Unpacked.Ended ended = run(example.script(), example.expectation());
 
         assertThat(ended.status())
-                .as("%s: %s", example.page(), ended.said())
+                .as("%s: %s", example.page(), ended.output())
                 .isIn(example.expectation().endsWith("0 or 1") ? List.of(0, 1) : List.of(0));
         if (example.expectation().contains("prints")) {
-            assertThat(ended.said()).contains(expectedText(example.expectation()));
+            assertThat(ended.output()).contains(expectedText(example.expectation()));
         }
     }
 

@@ -26,7 +26,7 @@ final class Unpacked {
         this.archive = built();
         Path opt = Files.createDirectories(scratch.resolve("opt"));
         Ended tar = run("tar", "-xzf", archive.toString(), "-C", opt.toString());
-        assertThat(tar.status()).as(tar.said()).isZero();
+        assertThat(tar.status()).as(tar.output()).isZero();
         this.home = opt.resolve(NAME + version());
     }
 
@@ -56,16 +56,16 @@ final class Unpacked {
     /**
      * Exit status and output of a program.
      */
-    record Ended(int status, String said) {}
+    record Ended(int status, String output) {}
 
     /** Runs a program until it exits, without the settings of this build. */
     Ended run(String... command) throws IOException, InterruptedException {
-        Path said = Files.createTempFile(scratch, "said", ".txt");
-        Process process = start(said, command);
+        Path log = Files.createTempFile(scratch, "log", ".txt");
+        Process process = start(log, command);
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
-        return new Ended(process.exitValue(), Files.readString(said));
+        return new Ended(process.exitValue(), Files.readString(log));
     }
 
     Process start(Path output, String... command) throws IOException {

@@ -66,8 +66,8 @@ public abstract class ClusterOperation extends CliCommand {
             return Progress.done(node + " is a voter; the cluster has " + voters(clusterStatus) + ".");
         }
         if (!listed.get().getTrouble().isEmpty()) {
-            return Progress.pending(
-                    node + " is joining, but can't continue: " + listed.get().getTrouble());
+            return Progress.pending(node + " is joining; the leader retries after: "
+                    + listed.get().getTrouble());
         }
         long wanted = clusterStatus
                 .leaderStatus()
