@@ -188,7 +188,7 @@ await "they refuse $old" logged "$old" "already had a data directory"
 inside "$old" coordinator-server join --config /etc/coordinator/coordinator.yaml
 await "$old waits to be added" logged "$old" event=started
 host=127.0.0.${old#n}
-inside "$other" coordctl cluster replace "$old" "$old" --api "$host:7400" --raft "$host:7401"
+inside "$other" coordctl --timeout 2m cluster replace "$old" "$old" --api "$host:7400" --raft "$host:7401"
 await "$old is ready again" is_healthy "$old"
 
 # --- Five nodes and back, as docs/operate/kubernetes.md describes it ------------------------------------------------------
@@ -201,7 +201,7 @@ for node in n4 n5; do
   host=127.0.0.${node#n}
   nodes="[{id: $node, raft: \"$host:7401\", api: \"$host:7400\"}]" start_node "$node"
   await "$node waits to be added" logged "$node" event=started
-  inside n1 coordctl cluster add "$node" --api "$host:7400" --raft "$host:7401"
+  inside n1 coordctl --timeout 2m cluster add "$node" --api "$host:7400" --raft "$host:7401"
   await "$node is ready" is_healthy "$node"
 done
 arguments=()
