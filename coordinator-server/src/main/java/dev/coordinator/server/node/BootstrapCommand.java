@@ -10,6 +10,7 @@ import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.RaftNodeConfig;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -57,19 +58,24 @@ final class BootstrapCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
-        String node = loaded.node().id();
         if (wait) {
             check.awaitPermission(loaded, reason -> spec.commandLine().getErr().println(reason));
         }
+        createData(loaded, ifNeeded, check, spec.commandLine().getOut());
+        return ServerExitStatus.OK;
+    }
+
+    /** @param ifNeeded whether it is no error that this node already has its data directory */
+    static void createData(NodeConfiguration loaded, boolean ifNeeded, NewClusterCheck check, PrintWriter out)
+            throws IOException, InterruptedException {
+        String node = loaded.node().id();
         if (ifNeeded
                 && DataDirectory.belongsTo(
                         loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node))) {
-            spec.commandLine()
-                    .getOut()
-                    .printf(
-                            "Node %s of cluster %s already has its data directory: %s%n",
-                            node, loaded.cluster().id(), loaded.node().dataDir());
-            return ServerExitStatus.OK;
+            out.printf(
+                    "Node %s of cluster %s already has its data directory: %s%n",
+                    node, loaded.cluster().id(), loaded.node().dataDir());
+            return;
         }
         if (RestoredClusterId.parse(loaded.cluster().id()).isPresent()) {
             throw new CommandException(
@@ -79,12 +85,9 @@ final class BootstrapCommand implements Callable<Integer> {
         }
         check.requireNew(loaded, 0);
         DataDirectory.bootstrap(loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
-        spec.commandLine()
-                .getOut()
-                .printf(
-                        "Created the data directory of node %s of cluster %s: %s%n",
-                        node, loaded.cluster().id(), loaded.node().dataDir());
-        return ServerExitStatus.OK;
+        out.printf(
+                "Created the data directory of node %s of cluster %s: %s%n",
+                node, loaded.cluster().id(), loaded.node().dataDir());
     }
 
     /** Check that a cluster is new, before a node gets its first data directory. */

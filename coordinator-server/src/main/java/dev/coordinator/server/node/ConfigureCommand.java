@@ -11,6 +11,7 @@ import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -157,10 +158,7 @@ final class ConfigureCommand implements Callable<Integer> {
         given.ifPresent(folder -> setTls(text, folder));
 
         createDirectory(configuration);
-        int status = createData(text, configFile.resolveSibling(configFile.getFileName() + ".new"));
-        if (status != ServerExitStatus.OK) {
-            return status;
-        }
+        NodeConfiguration loaded = createData(text, configFile.resolveSibling(configFile.getFileName() + ".new"));
         user.own(directory);
         if (given.isPresent()) {
             Path copied = configuration.resolve("tls");
@@ -184,6 +182,9 @@ final class ConfigureCommand implements Callable<Integer> {
                 ? "systemctl restart coordinator-server"
                 : "coordinator-server --config " + configFile;
         spec.commandLine().getOut().printf("Wrote %s%nStart the node: %s%n", configFile, start);
+        if (join) {
+            spec.commandLine().getOut().println("Then add it: " + JoinCommand.addCommand(loaded));
+        }
         return ServerExitStatus.OK;
     }
 
@@ -306,7 +307,7 @@ final class ConfigureCommand implements Callable<Integer> {
     }
 
     /** Checks the configuration, and creates the data directory with it. */
-    private int createData(ConfigurationText text, Path draft) throws Exception {
+    private NodeConfiguration createData(ConfigurationText text, Path draft) throws Exception {
         // In the same folder as the copy, because it may name key files beside it.
         Path rules = draft.resolveSibling("access.yaml.new");
         try {
@@ -320,9 +321,13 @@ final class ConfigureCommand implements Callable<Integer> {
             if (!missing.isEmpty()) {
                 throw usage(String.join("\n", missing));
             }
-            return join
-                    ? Main.run("join", "--config", draft.toString())
-                    : Main.run("bootstrap", "--if-needed", "--config", draft.toString());
+            PrintWriter out = spec.commandLine().getOut();
+            if (join) {
+                JoinCommand.createData(loaded, out);
+            } else {
+                BootstrapCommand.createData(loaded, true, new BootstrapCommand.NewClusterCheck(), out);
+            }
+            return loaded;
         } finally {
             Files.deleteIfExists(draft);
             Files.deleteIfExists(rules);

@@ -6,6 +6,7 @@ import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.ServerCommand.ConfigurationOptions;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.concurrent.Callable;
@@ -41,16 +42,25 @@ final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
+        PrintWriter out = spec.commandLine().getOut();
+        createData(loaded, out);
+        out.println("Start the node, then add it: " + addCommand(loaded));
+        return ServerExitStatus.OK;
+    }
+
+    static void createData(NodeConfiguration loaded, PrintWriter out) throws IOException {
         String node = loaded.node().id();
         DataDirectory.join(
                 loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node), StorageId.random(new SecureRandom()));
-        PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "Created the data directory of node %s, to join cluster %s: %s%n",
                 node, loaded.cluster().id(), loaded.node().dataDir());
-        out.printf(
-                "Start the node, then add it: coordctl cluster add %s --api %s --raft %s%n",
-                node, loaded.self().api(), loaded.self().raft());
-        return ServerExitStatus.OK;
+    }
+
+    /** The command that adds this node to its cluster. */
+    static String addCommand(NodeConfiguration loaded) {
+        return "coordctl cluster add %s --api %s --raft %s"
+                .formatted(
+                        loaded.node().id(), loaded.self().api(), loaded.self().raft());
     }
 }

@@ -20,12 +20,15 @@ public final class Main {
 
     /** Runs a command and returns the exit status. */
     static int run(String... args) {
-        return new CommandLine(new ServerCommand())
-                .setExecutionExceptionHandler((failed, line, parsed) -> {
-                    line.getErr().println("coordinator-server: " + sentence(failed));
-                    return statusOf(failed);
-                })
-                .execute(args);
+        return commandLine().execute(args);
+    }
+
+    /** All commands, with the handling of their errors. */
+    static CommandLine commandLine() {
+        return new CommandLine(new ServerCommand()).setExecutionExceptionHandler((failed, line, parsed) -> {
+            line.getErr().println("coordinator-server: " + sentence(failed));
+            return statusOf(failed);
+        });
     }
 
     /** The message of a {@link FileSystemException} is only the file name. */

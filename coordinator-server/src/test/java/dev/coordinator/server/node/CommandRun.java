@@ -1,39 +1,34 @@
 package dev.coordinator.server.node;
 
-import java.io.ByteArrayOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Exit status and output of a server command that ended. It ran in this process, which is quicker than a new one.
+ * Exit status and output of a server command that ended. It ran in this process, which is quicker than a new one. The
+ * log is not part of the output: other tests of this process write to it at any time.
  *
- * @param output all that was printed, also by loggers of this process
- * @param answer what the command printed to standard output
+ * @param out what the command printed as its result
+ * @param err what it printed as errors and warnings
  */
-record CommandRun(int status, String output, String answer) {
+record CommandRun(int status, String out, String err) {
 
     static CommandRun of(String... arguments) {
-        PrintStream out = System.out;
-        PrintStream err = System.err;
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        try (PrintStream copied = new PrintStream(copying(answer, output), true, StandardCharsets.UTF_8);
-                PrintStream errors = new PrintStream(output, true, StandardCharsets.UTF_8)) {
-            System.setOut(copied);
-            System.setErr(errors);
-            int status = Main.run(arguments);
-            return new CommandRun(
-                    status, output.toString(StandardCharsets.UTF_8), answer.toString(StandardCharsets.UTF_8));
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = Main.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(arguments);
+        return new CommandRun(status, out.toString(), err.toString());
+    }
+
+    /** Errors, then the result. */
+    String output() {
+        return err + out;
     }
 
     /** Appends the output to a file, and returns the exit status. */
@@ -49,22 +44,6 @@ record CommandRun(int status, String output, String answer) {
         if (run.status() != ServerExitStatus.OK) {
             throw new AssertionError(run.output());
         }
-        return run.answer().strip();
-    }
-
-    private static OutputStream copying(OutputStream first, OutputStream second) {
-        return new FilterOutputStream(first) {
-            @Override
-            public void write(byte[] bytes, int from, int length) throws IOException {
-                out.write(bytes, from, length);
-                second.write(bytes, from, length);
-            }
-
-            @Override
-            public void write(int value) throws IOException {
-                out.write(value);
-                second.write(value);
-            }
-        };
+        return run.out().strip();
     }
 }

@@ -6,12 +6,10 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** {@code coordinator-server configure}. */
 final class ConfigureCommandTest {
@@ -54,6 +51,19 @@ final class ConfigureCommandTest {
         assertThat(output.toString())
                 .contains("Start the node: coordinator-server --config " + folder.resolve("etc-n1/coordinator.yaml"));
         assertThat(folder.resolve("data-n1/identity")).exists();
+    }
+
+    @Test
+    void nodeThatJoinsIsStartedFirstAndThenAdded() {
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--join", "--cluster-id", "running"))
+                .isZero();
+
+        assertThat(output.toString())
+                .containsOnlyOnce("Start the node")
+                .containsSubsequence(
+                        "to join cluster running",
+                        "Start the node: coordinator-server --config",
+                        "Then add it: coordctl cluster add n1 --api 127.0.0.1:" + ports.get(0));
     }
 
     @Test
@@ -275,15 +285,9 @@ final class ConfigureCommandTest {
                 "--data",
                 folder.resolve("data-" + node).toString()));
         whole.addAll(List.of(options));
-        PrintWriter writer = new PrintWriter(output, true);
-        return new CommandLine(new ServerCommand())
-                .setOut(writer)
-                .setErr(writer)
-                .setExecutionExceptionHandler((failed, line, parsed) -> {
-                    writer.println(failed.getMessage());
-                    return failed instanceof CommandException refusal ? refusal.status() : -1;
-                })
-                .execute(whole.toArray(String[]::new));
+        CommandRun run = CommandRun.of(whole.toArray(String[]::new));
+        output.write(run.output());
+        return run.status();
     }
 
     private NodeConfiguration read(String node) throws Exception {

@@ -18,8 +18,6 @@ import dev.coordinator.server.webhook.Receiver;
 import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** What the first release stored and said: the present release must read it and say the same. */
 final class FirstFormatIT {
@@ -160,12 +157,9 @@ final class FirstFormatIT {
 
     /** Runs a command of the server that must succeed, and returns what it prints. */
     private static String run(String... arguments) {
-        StringWriter output = new StringWriter();
-        int status = new CommandLine(new ServerCommand())
-                .setOut(new PrintWriter(output, true))
-                .execute(arguments);
-        assertThat(status).isEqualTo(ServerExitStatus.OK);
-        return output.toString();
+        CommandRun run = CommandRun.of(arguments);
+        assertThat(run.status()).as(run.output()).isEqualTo(ServerExitStatus.OK);
+        return run.out();
     }
 
     private void assertResponses(String expected) throws Exception {

@@ -2,8 +2,6 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.TestAuthority;
@@ -24,11 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** Output and exit status of server commands that start no node. */
-final class MainTest {
+final class MainIT {
 
     private static final int COLUMNS = 80;
 
@@ -43,7 +40,7 @@ final class MainTest {
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {
         return Stream.concat(
-                Stream.of(command), command.getSubcommands().values().stream().flatMap(MainTest::withSubcommands));
+                Stream.of(command), command.getSubcommands().values().stream().flatMap(MainIT::withSubcommands));
     }
 
     /** Lists of commands show only the first line of each description. */
@@ -68,19 +65,14 @@ final class MainTest {
     }
 
     @Test
-    void commandsThatPrintAResultLogOnlyWarnings() throws IOException {
+    void commandsThatPrintAResultLogOnlyWarnings() throws Exception {
         new TestAuthority("one").node("n1").writeTo(folder, "n1");
         String file = configuration("api: {tls: {certificate: %1$s/n1.crt, key: %1$s/n1.key}}".formatted(folder));
         Files.setPosixFilePermissions(folder.resolve("n1.key"), PosixFilePermissions.fromString("rw-------"));
-        Logger ours = (Logger) LoggerFactory.getLogger("dev.coordinator");
-        ours.setLevel(Level.INFO);
-        try {
-            assertThat(CommandRun.of("check", "--config", file).output())
-                    .startsWith("The configuration of node n1")
-                    .hasLineCount(1);
-        } finally {
-            ours.setLevel(null);
-        }
+
+        assertThat(runInNewProcess(ServerExitStatus.OK, "check", "--config", file))
+                .startsWith("The configuration of node n1")
+                .hasLineCount(1);
     }
 
     /** Such a node works for clients that use another name. */
@@ -108,7 +100,7 @@ final class MainTest {
     }
 
     @Test
-    void invalidReferencedFilesExitWithTheStatusOfAnInvalidConfiguration() throws IOException {
+    void invalidReferencedFilesExitWithTheStatusOfAnInvalidConfiguration() throws Exception {
         Files.writeString(folder.resolve("access.yaml"), "grant: []\n");
         Files.writeString(folder.resolve("node.crt"), "no certificate\n");
         for (String more : List.of(
@@ -120,26 +112,23 @@ final class MainTest {
             for (List<String> command : List.of(List.of("check", "--config"), List.of("--config"))) {
                 List<String> whole = new ArrayList<>(command);
                 whole.add(configuration);
-                CommandRun ended = CommandRun.of(whole.toArray(String[]::new));
 
-                assertThat(ended.status()).as(ended.output()).isEqualTo(ServerExitStatus.USAGE);
-                assertThat(ended.output()).contains(folder.toString()).doesNotContain("\tat ", "event=stopping");
+                assertThat(runInNewProcess(ServerExitStatus.USAGE, whole.toArray(String[]::new)))
+                        .contains(folder.toString())
+                        .doesNotContain("\tat ", "event=stopping");
             }
         }
     }
 
     /** Otherwise the node would be elected, fail, restart and be elected again. */
     @Test
-    void usedApiPortIsDetectedBeforeTheNodeTakesPartInElections() throws IOException {
+    void usedApiPortIsDetectedBeforeTheNodeTakesPartInElections() throws Exception {
         String configuration = configuration("");
         CommandRun.of("bootstrap", "--config", configuration);
         try (ServerSocket taken = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress())) {
             assertThat(taken.isBound()).isTrue();
 
-            CommandRun ended = CommandRun.of("--config", configuration);
-
-            assertThat(ended.status()).as(ended.output()).isEqualTo(ServerExitStatus.CANNOT_START);
-            assertThat(ended.output())
+            assertThat(runInNewProcess(ServerExitStatus.CANNOT_START, "--config", configuration))
                     .contains("api.listen: can't listen on 127.0.0.1:" + ports.get(0))
                     .doesNotContain("\tat ", "event=stopping");
         }
@@ -161,6 +150,15 @@ final class MainTest {
             assertThat(ended.status()).as(ended.output()).isEqualTo(ServerExitStatus.DATA_REFUSED);
             assertThat(ended.output()).contains("another process uses the data directory");
         }
+    }
+
+    /** Returns all that the command printed, with its log. */
+    private String runInNewProcess(int expectedStatus, String... arguments) throws Exception {
+        Path output = Files.createTempFile(folder, "output", ".log");
+        int status = ServerProcess.run(ServerProcess.THIS_RELEASE, output, arguments);
+        String printed = Files.readString(output);
+        assertThat(status).as(printed).isEqualTo(expectedStatus);
+        return printed;
     }
 
     private String configuration(String more) throws IOException {
