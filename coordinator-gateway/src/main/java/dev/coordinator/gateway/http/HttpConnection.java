@@ -30,9 +30,7 @@ import io.netty.handler.timeout.WriteTimeoutException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
 import java.util.Date;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +46,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final RequestDispatcher requestDispatcher;
     private final Timeouts timeouts;
     private final RequestTimeoutHandler requestTimeout;
+    private final RequestQueue requestQueue;
     private final Channel channel;
     private final MemoryQuota.Share memory;
-    /** Requests that arrived before the current one was answered. */
-    private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     /** Request whose response isn't sent yet. */
     private @Nullable HttpExchange current;
 
@@ -65,11 +62,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             RequestDispatcher requestDispatcher,
             Timeouts timeouts,
             RequestTimeoutHandler requestTimeout,
+            RequestQueue requestQueue,
             Channel channel,
             MemoryQuota.Share memory) {
         this.requestDispatcher = requestDispatcher;
         this.timeouts = timeouts;
         this.requestTimeout = requestTimeout;
+        this.requestQueue = requestQueue;
         this.channel = channel;
         this.memory = memory;
     }
@@ -92,28 +91,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             current = null;
             open.disconnected();
         }
-        waiting.forEach(FullHttpRequest::release);
-        waiting.clear();
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-        if (isBusy()) {
-            waiting.add(request.retain());
-        } else {
-            serve(request);
-        }
-    }
-
-    private boolean isBusy() {
-        return current != null || !waiting.isEmpty();
-    }
-
-    private void serve(FullHttpRequest request) {
         if (closing) {
             return;
         }
         requestTimeout.stop();
+        requestQueue.pause();
         try {
             StrictRequestDecoder.requireValid(request);
         } catch (RequestRejectedException e) {
@@ -134,7 +120,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
      */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (isBusy() && requestTimeout.isReceiving()) {
+        if (requestQueue.isPaused() && !closing && requestTimeout.isReceiving()) {
             channel.config().setAutoRead(false);
         }
         ctx.fireChannelReadComplete();
@@ -152,7 +138,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (isBusy()) {
+        if (requestQueue.isPaused()) {
             // The next request has time until this one is answered.
             return;
         }
@@ -213,24 +199,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             current = null;
             if (!sent.isSuccess() || !stays || draining) {
                 close();
-            } else if (waiting.isEmpty()) {
-                channel.config().setAutoRead(true);
             } else {
-                // Not called directly, because many short requests would overflow the stack.
-                channel.eventLoop().execute(this::serveNext);
+                requestTimeout.restart();
+                requestQueue.resume();
             }
         });
-    }
-
-    private void serveNext() {
-        FullHttpRequest next = waiting.poll();
-        if (next != null) {
-            try {
-                serve(next);
-            } finally {
-                next.release();
-            }
-        }
     }
 
     private void close() {
@@ -246,11 +219,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         closing = true;
+        requestQueue.pause();
         // Closing a connection with unread data resets it, and the client may lose the response.
         channel.pipeline().replace(StrictRequestDecoder.class, "discard", new SimpleChannelInboundHandler<ByteBuf>() {
             @Override
             protected void channelRead0(ChannelHandlerContext ctx, ByteBuf ignored) {}
         });
+        channel.config().setAutoRead(true);
         FullHttpResponse response = response(GatewayResponse.of(httpError), false);
         response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         // Bypasses the compressor, which expects a request for each response.

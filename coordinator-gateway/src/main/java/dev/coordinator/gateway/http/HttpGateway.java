@@ -154,15 +154,18 @@ public final class HttpGateway {
             Timeouts timeouts,
             MemoryQuota.Share memory) {
         RequestTimeoutHandler requestTimeout = new RequestTimeoutHandler(timeouts.request());
+        RequestQueue requestQueue = new RequestQueue(channel);
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, timeouts.idle().toMillis(), TimeUnit.MILLISECONDS))
                 .addLast(new WriteTimeoutHandler(timeouts.response().toMillis(), TimeUnit.MILLISECONDS))
                 .addLast(requestTimeout)
                 .addLast(new StrictRequestDecoder())
                 .addLast(new HttpResponseEncoder())
+                .addLast(requestQueue)
                 .addLast(new ResponseCompressor())
                 .addLast(new RequestAggregator(maxBodyBytes, requestDispatcher, memory))
-                .addLast(new HttpConnection(requestDispatcher, timeouts, requestTimeout, channel, memory));
+                .addLast(
+                        new HttpConnection(requestDispatcher, timeouts, requestTimeout, requestQueue, channel, memory));
     }
 
     /** @param tlsFrontend adds its handlers to each new connection first */

@@ -18,6 +18,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     private final Duration max;
     private boolean isReceiving;
     private @Nullable Future<?> timer;
+    private @Nullable ChannelHandlerContext context;
 
     RequestTimeoutHandler(Duration max) {
         this.max = max;
@@ -26,9 +27,15 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** Most requests arrive in one piece, and need no timer. */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
+        context = ctx;
         isReceiving = true;
         ctx.fireChannelRead(message);
-        if (isReceiving && timer == null) {
+        startTimer();
+    }
+
+    private void startTimer() {
+        ChannelHandlerContext ctx = context;
+        if (isReceiving && timer == null && ctx != null) {
             timer = ctx.executor().schedule(() -> timedOut(ctx), max.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
@@ -51,6 +58,16 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** The request is complete. */
     void stop() {
         isReceiving = false;
+        cancelTimer();
+    }
+
+    /** Gives an incomplete request all of its time again: it was not read while the previous one was served. */
+    void restart() {
+        cancelTimer();
+        startTimer();
+    }
+
+    private void cancelTimer() {
         if (timer != null) {
             timer.cancel(false);
             timer = null;

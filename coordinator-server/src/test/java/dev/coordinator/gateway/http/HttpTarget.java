@@ -3,8 +3,6 @@ package dev.coordinator.gateway.http;
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
@@ -17,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -29,39 +28,46 @@ public final class HttpTarget implements FuzzTarget {
     private static final Pattern CLOCK = Pattern.compile("(?m)^date: .*$");
     private static final Pattern BROKEN = Pattern.compile("(?m)^HTTP/1\\.1 5(?!03|05)");
 
-    private static final Router ROUTES = new Router(RpcRoute.all().stream()
-            .map(rpcRoute -> new Route(
-                    rpcRoute.httpMethod(),
-                    rpcRoute.path(),
-                    (gatewayRequest, httpExchange) -> tell(rpcRoute, gatewayRequest, httpExchange)))
-            .toList());
+    private static final Router AT_ONCE = routes(HttpExchange::runInEventLoop);
 
-    /** Responds with the message that would be sent to the service. */
-    private static void tell(RpcRoute rpcRoute, GatewayRequest gatewayRequest, HttpExchange httpExchange)
-            throws RequestRejectedException {
-        RpcHandler.requireJson(gatewayRequest, rpcRoute.takesBody());
-        httpExchange.respond(GatewayResponse.json(GatewayJson.print(rpcRoute.parseRequest(
-                gatewayRequest.path(), gatewayRequest.requestTarget().parameters(), gatewayRequest.content()))));
+    /** Responds after all input is read, as a check-in does. */
+    private static final Router LATER = routes(HttpExchange::enqueue);
+
+    /** Routes that respond with the message that would be sent to the service. */
+    private static Router routes(BiConsumer<HttpExchange, Runnable> executor) {
+        return new Router(RpcRoute.all().stream()
+                .map(route -> new Route(route.httpMethod(), route.path(), (request, exchange) -> {
+                    RpcHandler.requireJson(request, route.takesBody());
+                    String message = GatewayJson.print(route.parseRequest(
+                            request.path(), request.requestTarget().parameters(), request.content()));
+                    executor.accept(exchange, () -> exchange.respond(GatewayResponse.json(message)));
+                }))
+                .toList());
     }
 
     @Override
     public boolean takes(byte[] input) {
-        String complete = responses(List.of(Unpooled.wrappedBuffer(input)));
+        String complete = responses(AT_ONCE, List.of(Unpooled.wrappedBuffer(input)));
         int half = input.length / 2;
-        String halves = responses(List.of(
-                Unpooled.wrappedBuffer(input, 0, half), Unpooled.wrappedBuffer(input, half, input.length - half)));
+        String halves = responses(
+                AT_ONCE,
+                List.of(
+                        Unpooled.wrappedBuffer(input, 0, half),
+                        Unpooled.wrappedBuffer(input, half, input.length - half)));
         require(
                 complete.equals(halves),
                 "in two pieces it is answered in another way:\n" + complete + "\n---\n" + halves);
+        String later = responses(LATER, List.of(Unpooled.wrappedBuffer(input)));
+        require(complete.equals(later), "a slow service changes the responses:\n" + complete + "\n---\n" + later);
         require(!BROKEN.matcher(complete).find(), "a request breaks something:\n" + complete);
         return complete.startsWith("HTTP/1.1 200");
     }
 
-    private static String responses(List<ByteBuf> pieces) {
+    private static String responses(Router router, List<ByteBuf> pieces) {
         EmbeddedChannel connection = new EmbeddedChannel();
         HttpGateway.assemble(
                 connection,
-                new RequestDispatcher(ROUTES, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
+                new RequestDispatcher(router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
                 MAX_BODY_BYTES,
                 Timeouts.DEFAULT,
                 new MemoryQuota(Long.MAX_VALUE).forConnection(""));
@@ -89,6 +95,9 @@ public final class HttpTarget implements FuzzTarget {
         texts.add("GET /v1/pools?pageSize=3&prefix=o%2Fx HTTP/1.1\r\nHost: a\r\n\r\n");
         texts.add(post("/v1/pools/p/instances/a:checkIn", checkIn));
         texts.add(post("/v1/pools/p/instances/a:checkIn", "{}") + "GET /v1/pools/p HTTP/1.1\r\nhost: a\r\n\r\n");
+        texts.add(post("/v1/pools/p:pause", "{}")
+                + post("/v1/pools/p:pause", " ".repeat(MAX_BODY_BYTES + 1))
+                + post("/v1/pools/p:resume", "{}"));
         texts.add(post("/v1/pools/p:switchOver", "{\"to\": \"b\", \"requestedBy\": \"x\"}"));
         texts.add(post("/v1/pools/p:scheduleSwitchOver", "{\"at\": \"2027-01-31T00:00:00Z\"}"));
         texts.add(String.join(

@@ -1,0 +1,173 @@
+package dev.coordinator.gateway.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
+import dev.coordinator.gateway.http.HttpGateway.Timeouts;
+import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.gateway.net.MemoryQuota;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests that arrive while an earlier one waits for its response. A client matches responses by their order only. */
+final class PipeliningTest {
+
+    private static final int MAX_BODY_BYTES = 20_000;
+    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d+)");
+
+    private final EmbeddedChannel connection = new EmbeddedChannel();
+    private final List<String> executed = new ArrayList<>();
+    private final Queue<HttpExchange> unanswered = new ArrayDeque<>();
+
+    @AfterEach
+    void close() {
+        connection.finishAndReleaseAll();
+    }
+
+    @Test
+    void requestsAreExecutedOneAtATime() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0) + request("b", "", 10) + request("c", "", 0));
+        assertThat(executed).containsExactly("a");
+
+        assertThat(answerAll()).containsExactly(200, 200, 200);
+        assertThat(executed).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void tooLargeBodyIsRejectedInItsTurn() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0) + request("b", "", MAX_BODY_BYTES + 1) + request("c", "", 0));
+
+        assertThat(answerAll()).containsExactly(200, 413);
+        assertThat(executed).containsExactly("a");
+    }
+
+    @Test
+    void bodyAboveTheMemoryLimitIsRejectedInItsTurn() {
+        open(1);
+        send(request("a", "", 0) + request("b", "", MAX_BODY_BYTES) + request("c", "", 0));
+
+        assertThat(answerAll()).containsExactly(200, 503);
+        assertThat(executed).containsExactly("a");
+    }
+
+    @Test
+    void unknownExpectationIsRejectedInItsTurn() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0) + request("b", "Expect: x\r\n", 10));
+
+        assertThat(answerAll()).containsExactly(200, 417);
+        assertThat(executed).containsExactly("a");
+    }
+
+    @Test
+    void permissionToContinueFollowsTheEarlierResponse() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0) + request("b", "Expect: 100-continue\r\n", 10));
+
+        assertThat(answerAll()).containsExactly(200, 100, 200);
+    }
+
+    @Test
+    void nothingIsExecutedAfterARequestThatClosesTheConnection() {
+        open(Long.MAX_VALUE);
+        send(request("a", "Connection: close\r\n", 0) + request("b", "", 0));
+
+        assertThat(answerAll()).containsExactly(200);
+        assertThat(executed).containsExactly("a");
+    }
+
+    @Test
+    void readingStopsWhileRequestsWaitAndContinuesToDiscardARejectedBody() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0));
+        assertThat(connection.config().isAutoRead())
+                .as("to notice a disconnect")
+                .isTrue();
+        send(request("b", "", MAX_BODY_BYTES + 1));
+        assertThat(connection.config().isAutoRead()).isFalse();
+
+        assertThat(answerAll()).containsExactly(200, 413);
+        send("more of the body");
+        assertThat(connection.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void timeOfARequestCountsFromTheEarlierResponse() {
+        Duration almostAll = Timeouts.DEFAULT.request().minusSeconds(1);
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0));
+        send("GET /b HT");
+        pass(almostAll);
+        assertThat(answerAll()).containsExactly(200);
+
+        pass(almostAll);
+        assertThat(answerAll()).isEmpty();
+        pass(Duration.ofSeconds(2));
+        assertThat(answerAll()).containsExactly(408);
+    }
+
+    private void open(long memoryBytes) {
+        Router router = new Router(List.of(route("a"), route("b"), route("c")));
+        connection.freezeTime();
+        HttpGateway.assemble(
+                connection,
+                new RequestDispatcher(router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
+                MAX_BODY_BYTES,
+                Timeouts.DEFAULT,
+                new MemoryQuota(memoryBytes).forConnection(""));
+        connection.pipeline().fireChannelActive();
+    }
+
+    private Route route(String name) {
+        return Route.get("/" + name, (request, exchange) -> {
+            executed.add(name);
+            unanswered.add(exchange);
+        });
+    }
+
+    private static String request(String name, String headers, int bodyBytes) {
+        return "GET /" + name + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "Content-Length: " + bodyBytes
+                + "\r\n\r\n" + "x".repeat(bodyBytes);
+    }
+
+    private void send(String text) {
+        connection.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+    }
+
+    private void pass(Duration time) {
+        connection.advanceTimeBy(time.toMillis(), TimeUnit.MILLISECONDS);
+        connection.runPendingTasks();
+    }
+
+    /** Answers each request when it is executed, and returns the statuses that the client receives. */
+    private List<Integer> answerAll() {
+        while (!unanswered.isEmpty()) {
+            unanswered.remove().respond(GatewayResponse.json("{}"));
+            connection.runPendingTasks();
+        }
+        StringBuilder received = new StringBuilder();
+        for (ByteBuf out = connection.readOutbound(); out != null; out = connection.readOutbound()) {
+            received.append(out.toString(StandardCharsets.US_ASCII));
+            out.release();
+        }
+        return STATUS.matcher(received)
+                .results()
+                .map(found -> Integer.parseInt(found.group(1)))
+                .toList();
+    }
+}
