@@ -22,6 +22,7 @@ public final class ConfigErrors {
 
     private final String file;
     private final List<ConfigError> found = new ArrayList<>();
+    private final List<ConfigError> suspected = new ArrayList<>();
     private final Map<String, String> locations = new HashMap<>();
     private int count;
 
@@ -51,6 +52,11 @@ public final class ConfigErrors {
         }
     }
 
+    /** Notes a probable cause of errors. It is shown before them, and is no error itself. */
+    void suspect(String location, String what) {
+        suspected.add(new ConfigError(location, what));
+    }
+
     /**
      * Reports an unknown key, with a suggestion.
      *
@@ -71,7 +77,8 @@ public final class ConfigErrors {
         if (count == 0) {
             return;
         }
-        List<ConfigError> shown = new ArrayList<>(found);
+        List<ConfigError> shown = new ArrayList<>(suspected);
+        shown.addAll(found);
         if (count > MAX_SHOWN) {
             shown.add(new ConfigError(file, "and " + (count - MAX_SHOWN) + " more errors; is this the right file?"));
         }

@@ -43,6 +43,9 @@ public final class YamlParser {
     /** Replacement for bytes that are invalid in the file's encoding. */
     private static final char UNREADABLE = '\uFFFD';
 
+    /** The start of a line up to a no-break space, unless that is in a comment. */
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("[^#\u00A0]*+\u00A0");
+
     private final String label;
     private final ConfigErrors configErrors;
 
@@ -71,6 +74,7 @@ public final class YamlParser {
      * @param label the file or variable, to which line and column are added
      */
     static Optional<YamlNode> parse(String label, String text, ConfigErrors configErrors) {
+        suspectNoBreakSpace(label, text, configErrors);
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(label)
                 .setAllowNonScalarKeys(true) // rejected below, with their location
@@ -93,6 +97,23 @@ public final class YamlParser {
         } catch (YamlEngineException e) {
             configErrors.addAt(label, "is not valid YAML: " + oneLine(e.getMessage()));
             return Optional.empty();
+        }
+    }
+
+    /**
+     * To YAML, a no-break space is a letter. So it is valid in a value, and elsewhere causes errors that look wrong, often
+     * in another line.
+     */
+    private static void suspectNoBreakSpace(String label, String text, ConfigErrors configErrors) {
+        List<String> lines = text.lines().toList();
+        for (int number = 0; number < lines.size(); number++) {
+            Matcher found = NO_BREAK_SPACE.matcher(lines.get(number));
+            if (found.lookingAt()) {
+                configErrors.suspect(
+                        label + ":" + (number + 1) + ":" + found.end(),
+                        "replace this no-break space and any others, common in text copied from web pages, with spaces");
+                return;
+            }
         }
     }
 
@@ -197,7 +218,6 @@ public final class YamlParser {
     /** Explains common mistakes in YAML, for which the library's messages use terms of its own. */
     enum YamlHint {
         TAB("^ *\\t", "indent with spaces, not with a tab"),
-        NO_BREAK_SPACE("\u00A0", "replace the no-break space, common in text copied from web pages, with a space"),
         FENCE("^\\s*```", "remove the line with ```"),
         ADDRESS(
                 "(?<![\"'\\w])(\\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(?:%\\w+)?](?::\\d+)?)",

@@ -196,6 +196,35 @@ final class FileRulesTest {
                 .endsWith("is not valid YAML: " + remedy);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        log:/  level:~info                | 10:9
+        log:/  level:~info/  format: text | 10:9
+        log:/  level~: info               | 10:8
+        log:/~~level: info                | 10:1
+        log: {level:~info}                | 9:13
+        log:~/  level: info               | 9:5
+        """)
+    void noBreakSpaceIsNamedAsTheCauseOfErrors(String lines, String place) throws IOException {
+        assertThat(errors(lines.replace('/', '\n').replace('~', '\u00A0') + "\n"))
+                .first()
+                .asString()
+                .startsWith("coordinator.yaml:" + place + ": replace this no-break space");
+    }
+
+    @Test
+    void noBreakSpaceInAValueOrCommentIsNoError() throws IOException {
+        assertThat(ConfigurationFile.leastAnd(folder, "log:\n  audit_file: /var/log/a\u00A0b\n")
+                        .load()
+                        .log()
+                        .auditFile())
+                .isPresent();
+        assertThat(errors("# a\u00A0b\nlog: {level: loud}\n"))
+                .singleElement()
+                .asString()
+                .contains("log.level");
+    }
+
     @Test
     void wrongKindOfFileIsRejectedInAFewLines() throws IOException {
         String entries = IntStream.range(0, 50_000)
