@@ -120,11 +120,14 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
 
     /**
      * Opens a stream without a deadline. Waits for the connection first: if a port is open but silent, a stream would
-     * wait forever.
+     * wait forever. After a failed connection it tries again at once; gRPC alone would pause for up to two minutes.
      *
      * @throws StatusRuntimeException at once when the node isn't reached in time; later from the iterator
      */
     <Q, A> Iterator<A> openStream(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.enterIdle();
+        }
         awaitConnection(timeout);
         return ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
     }

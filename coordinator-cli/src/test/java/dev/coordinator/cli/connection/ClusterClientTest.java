@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,24 @@ final class ClusterClientTest {
             here.answers(PoolServiceGrpc.getListPoolsMethod(), request -> pools);
 
             assertThat(read(here.address(), request("p"))).isEqualTo(pools);
+        }
+    }
+
+    @Test
+    void aStreamReconnectsAtOnceToANodeThatIsBack() {
+        Path socket = folder.resolve("api.sock");
+        Endpoint endpoint = Endpoint.parse("unix:" + socket);
+        try (ClusterClient clusterClient = cluster("unix:" + socket, TIMEOUT)) {
+            Supplier<ListPoolsResponse> read = () -> clusterClient
+                    .openStream(endpoint, PoolServiceGrpc.getListPoolsMethod(), request("p"))
+                    .next();
+            assertThatThrownBy(read::get).isInstanceOf(StatusRuntimeException.class);
+
+            try (FakeNode back = new FakeNode(socket)) {
+                back.answers(PoolServiceGrpc.getListPoolsMethod(), request -> pools(1));
+
+                assertThat(read.get()).isEqualTo(pools(1));
+            }
         }
     }
 
