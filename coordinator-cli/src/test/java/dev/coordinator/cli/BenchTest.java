@@ -9,6 +9,7 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
+import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -79,6 +80,34 @@ class BenchTest {
                 PoolOperationsServiceGrpc.getDeletePoolMethod(), question -> DeletePoolResponse.getDefaultInstance());
 
         golden.check(1, cli.run("bench", "clean"));
+    }
+
+    @Test
+    void cleanRepeatsADeletionThatFailed() {
+        pools.add("coordctl-bench:1:1");
+        node.answers(PoolOperationsServiceGrpc.getDeletePoolMethod(), request -> {
+            if (node.requests(DeletePoolRequest.class).size() == 1) {
+                throw Status.UNAVAILABLE.asRuntimeException();
+            }
+            pools.remove(request.getPool());
+            return DeletePoolResponse.getDefaultInstance();
+        });
+
+        assertThat(cli.run("bench", "clean").status()).isZero();
+        assertThat(pools).isEmpty();
+    }
+
+    @Test
+    void cleanReportsAMissingPermission() {
+        pools.add("coordctl-bench:1:1");
+        node.refuses(
+                PoolOperationsServiceGrpc.getDeletePoolMethod(),
+                Status.PERMISSION_DENIED
+                        .withDescription("alice may not delete pools")
+                        .asRuntimeException());
+
+        golden.check(1, cli.run("bench", "clean"));
+        assertThat(node.requests(DeletePoolRequest.class)).hasSize(1);
     }
 
     @Test

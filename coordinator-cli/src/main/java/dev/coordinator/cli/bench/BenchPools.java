@@ -1,7 +1,7 @@
 package dev.coordinator.cli.bench;
 
-import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.v1.Consistency;
@@ -129,7 +129,7 @@ final class BenchPools {
     /** Whether the pool is deleted. Missing permission is an error; other failures are retried. */
     private static boolean isGone(ListenableFuture<DeletePoolResponse> response) {
         try {
-            Futures.getChecked(response, ExecutionException.class);
+            Uninterruptibles.getUninterruptibly(response);
             return true;
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof StatusRuntimeException rejected
