@@ -41,6 +41,7 @@ public final class ClusterStatus {
     private final Map<String, Endpoint> endpointsByNode = new LinkedHashMap<>();
     private final Map<String, Node> listed = new LinkedHashMap<>();
     private long rosterVersion = -1;
+    private Duration duration = Duration.ZERO;
 
     private ClusterStatus() {}
 
@@ -52,13 +53,20 @@ public final class ClusterStatus {
     /** Asks every node, each with this timeout. */
     public static ClusterStatus collect(ClusterClient cluster, Duration timeout) {
         ClusterStatus clusterStatus = new ClusterStatus();
+        long beganNanos = System.nanoTime();
         Collection<Endpoint> unasked = cluster.endpoints();
         while (!unasked.isEmpty()) {
             cluster.callEach(unasked, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout)
                     .forEach(clusterStatus::add);
             unasked = clusterStatus.unasked();
         }
+        clusterStatus.duration = Duration.ofNanos(System.nanoTime() - beganNanos);
         return clusterStatus;
+    }
+
+    /** How long it took to ask all nodes. */
+    public Duration duration() {
+        return duration;
     }
 
     /** The endpoint at which each node responded, by node id. */

@@ -1,19 +1,19 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Finding;
-import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Warnings about the cluster: the nodes' own findings, and what only a comparison shows; critical ones first.
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class ClusterWarnings {
 
     /** A wall clock that differs by more makes histories misleading. */
-    public static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
     /** A certificate that expires within this time needs attention. */
     public static final Duration EXPIRY_WARNING = Duration.ofDays(30);
@@ -39,23 +39,11 @@ public final class ClusterWarnings {
             warnings.critical(
                     "no quorum confirmed: too few voters report one leader. Without it, no lease is granted or renewed");
         }
-        clusterStatus.nodes().forEach(node -> warnings.node(node, nowMillis));
-        clusterStatus.nodes().stream()
-                .filter(node -> !node.hasLostData())
-                .flatMap(node -> node.status().stream())
-                .flatMap(ClusterWarnings::reported)
-                .distinct()
-                .forEach(warnings::add);
+        clusterStatus.nodes().forEach(node -> warnings.node(node, nowMillis, clusterStatus.duration()));
+        clusterStatus.nodes().stream().flatMap(NodeView::findings).distinct().forEach(warnings::add);
         warnings.versions(clusterStatus);
         warnings.found.sort(Comparator.comparing(warning -> !warning.isCritical()));
         return warnings.found;
-    }
-
-    /** What a node reports about itself, and the leader about all. */
-    private static Stream<Finding> reported(StatusResponse status) {
-        return status.getFindingsList().stream()
-                .filter(finding -> status.getRole() == NodeRole.NODE_ROLE_LEADER
-                        || finding.getNodeId().equals(status.getNodeId()));
     }
 
     private void add(Finding finding) {
@@ -64,7 +52,7 @@ public final class ClusterWarnings {
                 (finding.getNodeId().isEmpty() ? "" : finding.getNodeId() + ": ") + finding.getText()));
     }
 
-    private void node(NodeView node, long nowMillis) {
+    private void node(NodeView node, long nowMillis, Duration statusAge) {
         String name = node.name();
         if (node.status().isEmpty()) {
             warning(name + " does not respond: " + node.error());
@@ -74,11 +62,21 @@ public final class ClusterWarnings {
         if (node.hasLostData() || (node.isOutsideCluster() && !status.getWaitingToBeAdded())) {
             warning(name + " " + NodeTable.problem(node, status.getRole()));
         }
+        clockSkew(status, nowMillis, statusAge).ifPresent(skew -> warning(name + "'s " + skew));
+    }
+
+    /**
+     * Describes a wall clock that differs too much from this machine's.
+     *
+     * @param statusAge at most; a node that doesn't respond makes the status of the others old
+     */
+    public static Optional<String> clockSkew(StatusResponse status, long nowMillis, Duration statusAge) {
         long ahead = status.getWallTimeMs() - nowMillis;
-        if (status.getWallTimeMs() > 0 && Math.abs(ahead) > MAX_CLOCK_SKEW.toMillis()) {
-            warning(name + "'s wall clock is " + Math.abs(ahead) / 1000 + "s " + (ahead > 0 ? "ahead of" : "behind")
-                    + " this machine's; leases are not affected, but times in histories are wrong");
-        }
+        long skew = ahead > 0 ? ahead : -ahead - statusAge.toMillis();
+        return status.getWallTimeMs() > 0 && skew > MAX_CLOCK_SKEW.toMillis()
+                ? Optional.of("wall clock is " + HumanDuration.rough(skew) + (ahead > 0 ? " ahead of" : " behind")
+                        + " this machine's; leases are not affected, but times in histories are wrong")
+                : Optional.empty();
     }
 
     private void versions(ClusterStatus clusterStatus) {

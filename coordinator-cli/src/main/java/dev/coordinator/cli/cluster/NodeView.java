@@ -1,11 +1,13 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.StatusResponse;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One node and its own status.
@@ -71,6 +73,14 @@ public record NodeView(
     public boolean hasLostData() {
         return countsForQuorum()
                 && status.filter(StatusResponse::getWaitingToBeAdded).isPresent();
+    }
+
+    /** What the node reports about itself, and as the leader about the cluster and all nodes. */
+    public Stream<Finding> findings() {
+        return status.filter(own -> !hasLostData()).stream()
+                .flatMap(own -> own.getFindingsList().stream()
+                        .filter(finding -> own.getRole() == NodeRole.NODE_ROLE_LEADER
+                                || finding.getNodeId().equals(nodeId)));
     }
 
     public boolean isDraining() {

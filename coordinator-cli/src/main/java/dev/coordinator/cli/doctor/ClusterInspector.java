@@ -56,7 +56,8 @@ public final class ClusterInspector {
         Duration between = Duration.ofNanos(System.nanoTime() - began);
         ClusterStatus second = ClusterStatus.collect(cluster);
         List<NodeView> nodes = second.nodes();
-        return new InspectionData(Instant.now(), version, origin, first.nodes(), nodes, between, clock, pools);
+        return new InspectionData(
+                Instant.now(), version, origin, first.nodes(), nodes, second.duration(), between, clock, pools);
     }
 
     private PoolReadResult readPools(ClusterStatus status) {

@@ -1,9 +1,11 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.ClusterWarnings;
+import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.ListenerCertificate;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,15 +16,24 @@ final class HostChecks {
 
     private HostChecks() {}
 
-    /** What the nodes have found about themselves. Whether there is a quorum is better seen from here. */
+    /** The findings of the nodes, except those that doctor sees better from here. */
     static Stream<CheckFinding> findings(InspectionData data) {
         return data.later().stream()
-                .filter(node -> !node.hasLostData())
-                .flatMap(node -> node.status().stream())
-                .flatMap(status -> status.getFindingsList().stream()
-                        .filter(finding -> finding.getNodeId().equals(status.getNodeId()))
-                        .filter(finding -> !finding.getCheck().equals("quorum"))
-                        .map(finding -> new CheckFinding(finding.getCheck(), Finding.of(status.getNodeId(), finding))));
+                .flatMap(NodeView::findings)
+                .distinct()
+                .filter(finding -> !isCheckedHere(finding, data))
+                .map(finding -> new CheckFinding(
+                        finding.getCheck(),
+                        Finding.of(finding.getNodeId().isEmpty() ? Finding.CLUSTER : finding.getNodeId(), finding)));
+    }
+
+    private static boolean isCheckedHere(dev.coordinator.v1.Finding finding, InspectionData data) {
+        return switch (finding.getCheck()) {
+            case "quorum" -> finding.getSeverity() == Severity.SEVERITY_PROBLEM;
+            case "reachability" ->
+                data.respondingNodes().noneMatch(status -> status.getNodeId().equals(finding.getNodeId()));
+            default -> false;
+        };
     }
 
     /** The slowest disk, if none is slow. */
@@ -69,21 +80,12 @@ final class HostChecks {
     /** Leases don't depend on wall clocks, but histories and scheduled switchovers do. */
     static Stream<Finding> wallClocks(InspectionData data) {
         return data.respondingNodes()
-                .filter(status -> status.getWallTimeMs() > 0)
-                .flatMap(status -> {
-                    long ahead = status.getWallTimeMs() - data.time().toEpochMilli();
-                    return Math.abs(ahead)
-                                    <= ClusterWarnings.MAX_CLOCK_SKEW
-                                            .plus(data.elapsed())
-                                            .toMillis()
-                            ? Stream.empty()
-                            : Stream.of(Finding.warning(
-                                    status.getNodeId(),
-                                    "its wall clock is " + HumanDuration.rough(Math.abs(ahead))
-                                            + (ahead > 0 ? " ahead of" : " behind")
-                                            + " this machine's; leases are not affected, but times in histories are wrong",
-                                    "on its machine and on this one run: timedatectl"));
-                });
+                .flatMap(status ->
+                        ClusterWarnings.clockSkew(status, data.time().toEpochMilli(), data.laterAge()).stream()
+                                .map(skew -> Finding.warning(
+                                        status.getNodeId(),
+                                        "its " + skew,
+                                        "on its machine and on this one run: timedatectl")));
     }
 
     /** Nodes that the cluster has lost, or doesn't know. */

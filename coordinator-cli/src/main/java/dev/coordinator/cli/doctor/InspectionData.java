@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param endpointsSource where the endpoints are configured, for messages
  * @param earlier first status of every known node
  * @param later second status of every known node
- * @param elapsed minimum time between the two
+ * @param laterAge maximum age of the second status at {@code time}
+ * @param elapsed minimum time between the two statuses
  * @param clock empty if there was no leader with a quorum whose clock could be read twice
  */
 public record InspectionData(
@@ -30,6 +31,7 @@ public record InspectionData(
         String endpointsSource,
         List<NodeView> earlier,
         List<NodeView> later,
+        Duration laterAge,
         Duration elapsed,
         Optional<ClockRateMeasurement> clock,
         PoolReadResult pools) {

@@ -132,7 +132,7 @@ final class NodeChecks {
                 ? "check that the nodes reach each other's raft addresses; on each run: journalctl -u"
                         + " coordinator-server -n 100"
                 : "check the connection from here, or start " + silent
-                        + "; if a majority is lost for good, run on each remaining node:"
+                        + "; if a majority is permanently lost, run on each remaining node:"
                         + " coordinator-server recover --config FILE --look";
     }
 

@@ -88,11 +88,41 @@ class DoctorChecksTest {
     @Test
     void whatANodeFindsAboutItselfIsRepeated() {
         later = nodes(
-                status("n1").addFindings(finding("quorum", "")).addFindings(finding("lag", "n2")),
-                status("n2").addFindings(finding("quorum", "n2")).addFindings(finding("disk-space", "n2")),
-                status("n3"));
+                status("n1").addFindings(problem("quorum", "")),
+                status("n2").addFindings(problem("quorum", "n2")).addFindings(finding("disk-space", "n2")),
+                status("n3").addFindings(finding("lag", "n2")));
 
         assertFindings("warning disk-space n2");
+    }
+
+    @Test
+    void findingsOfTheLeaderAboutTheClusterAndOtherNodesAreRepeatedOnce() {
+        later = nodes(
+                status("n1")
+                        .addFindings(finding("quorum", ""))
+                        .addFindings(finding("versions", ""))
+                        .addFindings(finding("reachability", "n2"))
+                        .addFindings(finding("change", "n3")),
+                status("n2"),
+                status("n3").addFindings(finding("change", "n3")));
+
+        assertFindings(
+                "warning quorum cluster", "warning versions cluster", "warning reachability n2", "warning change n3");
+    }
+
+    /** The status may be 10 s old, and the limit is 5 s. */
+    @Test
+    void anOldStatusExplainsOnlyAClockThatIsBehind() {
+        later = nodes(
+                status("n1").setWallTimeMs(NOON.toEpochMilli() - 15_000),
+                status("n2").setWallTimeMs(NOON.toEpochMilli() - 15_001),
+                status("n3").setWallTimeMs(NOON.toEpochMilli() + 5_001));
+
+        assertFindings("warning wall-clock n2", "warning wall-clock n3");
+    }
+
+    private static dev.coordinator.v1.Finding.Builder problem(String check, String node) {
+        return finding(check, node).setSeverity(dev.coordinator.v1.Severity.SEVERITY_PROBLEM);
     }
 
     private static dev.coordinator.v1.Finding.Builder finding(String check, String node) {
@@ -257,6 +287,15 @@ class DoctorChecksTest {
     }
 
     private InspectionData picture(PoolReadResult reading) {
-        return new InspectionData(NOON, "1.2.3", "--endpoints", earlier, later, Duration.ofSeconds(2), clock, reading);
+        return new InspectionData(
+                NOON,
+                "1.2.3",
+                "--endpoints",
+                earlier,
+                later,
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(2),
+                clock,
+                reading);
     }
 }

@@ -50,6 +50,14 @@ final class HostChecksTest {
                 .toList();
         PoolReadResult noPools = new PoolReadResult(List.of(), false, "", "");
         return new InspectionData(
-                Instant.EPOCH, "1.2.3", "", nodes, nodes, Duration.ofSeconds(2), Optional.empty(), noPools);
+                Instant.EPOCH,
+                "1.2.3",
+                "",
+                nodes,
+                nodes,
+                Duration.ZERO,
+                Duration.ofSeconds(2),
+                Optional.empty(),
+                noPools);
     }
 }
