@@ -65,9 +65,10 @@ export function parse(text) {
   if (!wanted.test(text)) {
     return null;
   }
+  // In thousandths, because 1.1 * 3600000 is no whole number in floating point.
   let total = 0;
   for (const [, amount, unit] of text.matchAll(/(\d{1,9}(?:\.\d{1,3})?)\s*(ms|s|m|h|d)/g)) {
-    total += Number(amount) * UNITS[unit];
+    total += (Math.round(Number(amount) * 1000) * UNITS[unit]) / 1000;
   }
   return Number.isInteger(total) && total > 0 ? total : null;
 }

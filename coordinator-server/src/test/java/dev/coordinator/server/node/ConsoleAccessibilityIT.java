@@ -177,8 +177,10 @@ final class ConsoleAccessibilityIT {
                         return import('/console/durations.js').then(({ exact, rough, roughAtMost, parse }) => [
                           exact(0), exact(500), exact(1500), exact(3661500), exact(604800000), rough(92999), rough(9999), rough(3725000),
                           rough(90061000), roughAtMost(92001), roughAtMost(9901), parse('1h30m'), parse('1.5s'), parse('a while'), parse('0s'),
+                          parse('1.1h'), parse('0.7d'), parse('1.5ms'),
                         ].map(String).join())""").getAsString())
-                .isEqualTo("0ms,500ms,1.5s,1h 1m 1.5s,7d,1m 32s,9.9s,1h 2m,1d 1h,1m 33s,10s,5400000,1500,null,null");
+                .isEqualTo("0ms,500ms,1.5s,1h 1m 1.5s,7d,1m 32s,9.9s,1h 2m,1d 1h,1m 33s,10s,5400000,1500,null,null"
+ + ",3960000,60480000,null");
     }
 
     private static void open(String place) throws Exception {
