@@ -155,6 +155,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             sendError(id, invalid.status());
         } else if (validated instanceof Validated.Valid<? extends Command> valid) {
             submit(id, valid.value(), services.tokenIssuer().tokenRequest(request));
+        } else {
+            throw new IllegalStateException("unknown result " + validated);
         }
     }
 

@@ -112,6 +112,8 @@ final class NameTemplate {
                     return Optional.empty();
                 }
                 resolved.append(value.get());
+            } else {
+                throw new IllegalStateException("a name can't contain " + piece);
             }
         }
         return Optional.of(resolved.toString());
@@ -135,6 +137,8 @@ final class NameTemplate {
                 expression.append(Pattern.quote(text.text()));
             } else if (piece instanceof Piece.Star) {
                 expression.append('(').append(star).append(')');
+            } else {
+                throw new IllegalStateException("a pattern can't contain " + piece);
             }
         }
         return Pattern.compile(expression.toString());

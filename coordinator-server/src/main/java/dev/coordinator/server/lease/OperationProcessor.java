@@ -204,7 +204,13 @@ final class OperationProcessor {
         if (pool.leaseState() instanceof LeaseState.Designated designated) {
             return designated.vacancy().since();
         }
-        return pool.leaseState() instanceof LeaseState.Bootstrapping boot ? boot.since() : context.now();
+        if (pool.leaseState() instanceof LeaseState.Bootstrapping boot) {
+            return boot.since();
+        }
+        if (pool.leaseState() instanceof LeaseState.Quiet) {
+            return context.now();
+        }
+        throw new IllegalStateException("no failover is defined for " + pool.leaseState());
     }
 
     private CommandResult callOff() {

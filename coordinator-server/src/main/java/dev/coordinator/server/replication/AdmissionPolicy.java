@@ -71,6 +71,12 @@ public record AdmissionPolicy(int commands, long bytes) {
         if (command instanceof Command.Renewal renewal) {
             return renewal.reportedEpoch() instanceof ReportedEpoch.Claimed ? 100 : 90;
         }
-        return 100;
+        if (command instanceof Command.Leave
+                || command instanceof Command.Operate
+                || command instanceof Command.SetPoolSettings
+                || command instanceof Command.RaiseRules) {
+            return 100;
+        }
+        throw new IllegalStateException("unknown command " + command);
     }
 }

@@ -1,5 +1,7 @@
 package dev.coordinator.server.replication.codec;
 
+import dev.coordinator.server.lease.Requester;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.server.cluster.NodeChange;
@@ -59,14 +61,28 @@ public final class LogEntryCodec {
      * @throws IllegalArgumentException with the name of the offending text
      */
     public static void requireEncodable(Command command) {
-        if (command instanceof Command.CheckIn checkIn && !InstanceCodec.isEncodable(checkIn.attributes())) {
-            throw notEncodable("the address, the reason or a label of instance " + checkIn.instance());
+        if (command instanceof Command.Renewal
+                || command instanceof Command.Leave
+                || command instanceof Command.Barrier
+                || command instanceof Command.RaiseRules) {
+            return; // They contain no free text.
         }
-        if (command instanceof Command.SetPoolSettings set && !OperatorActionCodec.isEncodable(set.requester())) {
-            throw notEncodable("the requester's name or comment for the settings of pool " + set.pool());
+        if (command instanceof Command.CheckIn checkIn) {
+            if (!InstanceCodec.isEncodable(checkIn.attributes())) {
+                throw notEncodable("the address, the reason or a label of instance " + checkIn.instance());
+            }
+        } else if (command instanceof Command.SetPoolSettings set) {
+            requireEncodable(set.requester(), "the settings of pool " + set.pool());
+        } else if (command instanceof Command.Operate operate) {
+            requireEncodable(operate.requester(), "an operation on pool " + operate.pool());
+        } else {
+            throw new IllegalStateException("unknown command " + command);
         }
-        if (command instanceof Command.Operate operate && !OperatorActionCodec.isEncodable(operate.requester())) {
-            throw notEncodable("the requester's name or comment for an operation on pool " + operate.pool());
+    }
+
+    private static void requireEncodable(Requester requester, String subject) {
+        if (!OperatorActionCodec.isEncodable(requester)) {
+            throw notEncodable("the requester's name or comment for " + subject);
         }
     }
 
