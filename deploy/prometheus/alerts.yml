@@ -221,7 +221,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't write snapshots"
           description: >-
-            Nothing is lost, but the log grows. Mostly the disk is full or read-only: event=snapshot-failed has the reason.
+            Nothing is lost, but the log grows. Usually the disk is full or read-only: event=snapshot-failed has the reason.
 
       - alert: CoordinatorSnapshotOld
         expr: coordinator_raft_applied_index - on (job, instance) coordinator_snapshot_index > 5000000
@@ -239,7 +239,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: a certificate of {{ $labels.listener }} ends in {{ $value | humanizeDuration }}"
           description: >-
-            Afterwards no new connection is possible. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
+            When it expires, new connections fail. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
 
       - alert: CoordinatorCertificateFailing
         expr: coordinator_certificate_failing == 1

@@ -38,20 +38,18 @@ final class ArchitectureTest {
     /** Packages of the server that each of them may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             entry("lease", Set.of()),
-            entry("io", Set.of()),
             entry("cluster", Set.of("lease")),
             entry("outbox", Set.of("lease")),
-            entry("signing", Set.of("io", "lease", "cluster")),
+            entry("signing", Set.of("lease", "cluster")),
             entry("replication", Set.of("lease", "cluster", "outbox", "signing")),
             entry("membership", Set.of("lease", "cluster", "replication")),
-            entry("raft", Set.of("io", "lease", "cluster", "replication", "membership", "tls")),
+            entry("raft", Set.of("lease", "cluster", "replication", "membership", "tls")),
             entry("watch", Set.of("lease")),
             entry("webhook", Set.of("lease", "outbox", "config")),
             entry("metrics", Set.of("lease", "outbox", "auth", "webhook")),
             entry(
                     "api",
                     Set.of(
-                            "io",
                             "lease",
                             "cluster",
                             "outbox",
@@ -208,7 +206,6 @@ final class ArchitectureTest {
 
     private static Set<String> allPackages() {
         return new TreeSet<>(Set.of(
-                "io",
                 "lease",
                 "cluster",
                 "outbox",

@@ -94,7 +94,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return result;
     }
 
-    /** Advisors that exist already are inside of ours. */
+    /** Checks that {@code @Async} wraps our advisor. Advisors that exist already would run inside it. */
     private static void checkAsyncIsOutside(Advised advised, Class<?> targetClass) {
         for (Advisor inner : advised.getAdvisors()) {
             if (inner.getAdvice() instanceof AsyncExecutionInterceptor && inner instanceof PointcutAdvisor async) {

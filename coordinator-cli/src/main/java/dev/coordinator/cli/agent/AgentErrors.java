@@ -1,28 +1,14 @@
 package dev.coordinator.cli.agent;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.Duration;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
-import java.util.Objects;
+import dev.coordinator.gateway.net.ErrorStatuses;
+import java.util.Map;
 
 /** Error responses of the agent itself, with the same reasons as those of a node where one exists. */
 final class AgentErrors {
 
-    private static final String DOMAIN = "coordinator.dev";
-
     private AgentErrors() {}
-
-    static void reject(ServerCall<?, ?> call, Status error) {
-        StatusRuntimeException failure = StatusProto.toStatusRuntimeException(error);
-        call.close(failure.getStatus(), Objects.requireNonNullElseGet(failure.getTrailers(), Metadata::new));
-    }
 
     /** No node can be reached; nothing was sent. */
     static Status noCoordinator(String why) {
@@ -78,18 +64,7 @@ final class AgentErrors {
 
     /** @param retrySeconds delay before a retry; negative: an unchanged retry is pointless */
     private static Status status(Code code, String reason, String message, int retrySeconds) {
-        Status.Builder status = Status.newBuilder()
-                .setCode(code.getNumber())
-                .setMessage(message)
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(reason)
-                        .setDomain(DOMAIN)
-                        .build()));
-        if (retrySeconds >= 0) {
-            status.addDetails(Any.pack(RetryInfo.newBuilder()
-                    .setRetryDelay(Duration.newBuilder().setSeconds(retrySeconds))
-                    .build()));
-        }
-        return status.build();
+        Status.Builder status = ErrorStatuses.error(code, message, reason, Map.of());
+        return retrySeconds < 0 ? status.build() : ErrorStatuses.withRetryDelay(status, 1_000 * retrySeconds);
     }
 }

@@ -9,6 +9,7 @@ import dev.coordinator.gateway.http.HttpGateway;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
@@ -235,7 +236,7 @@ final class AgentListeners {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             if (Boolean.FALSE.equals(call.getAttributes().get(WITHIN_LIMIT))) {
-                AgentErrors.reject(call, AgentErrors.limitReached("connections", "connections to the agent", max));
+                ErrorStatuses.close(call, AgentErrors.limitReached("connections", "connections to the agent", max));
                 return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);

@@ -2,6 +2,7 @@ package dev.coordinator.cli.agent;
 
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.RawMarshaller;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -63,7 +64,7 @@ final class CallRouter extends HandlerRegistry {
             headers.discardAll(CallerHeaders.PEER);
             headers.discardAll(CallerHeaders.LONG_POLL_INSTANCE);
             ProxiedCall<Q, A> proxiedCall = new ProxiedCall<>(method, call, headers);
-            upstream.connect(proxiedCall::onConnected, why -> AgentErrors.reject(call, why));
+            upstream.connect(proxiedCall::onConnected, why -> ErrorStatuses.close(call, why));
             return proxiedCall;
         };
     }

@@ -8,6 +8,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Formats;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.SaveBackupRequest;
@@ -22,7 +23,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -204,10 +204,7 @@ public final class BackupSaveCommand extends CliCommand {
 
         void moveToTarget() throws IOException {
             requireFreeTarget();
-            Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel names = FileChannel.open(directory(), StandardOpenOption.READ)) {
-                names.force(true);
-            }
+            DurableFiles.replace(target, path);
         }
 
         /** Deletes the file if it was not moved. */

@@ -1,15 +1,14 @@
 package dev.coordinator.cli.certs;
 
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
-import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -125,6 +124,7 @@ final class CertificateDirectory {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(
                     path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.syncParent(path);
         }
     }
 
@@ -142,13 +142,8 @@ final class CertificateDirectory {
         write(certificate(name), pem("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
     }
 
-    /** Writes the file atomically. */
     private static void write(Path file, String text, String permissions) throws IOException {
-        Path partial = file.resolveSibling(file.getFileName() + ".partial");
-        Files.deleteIfExists(partial);
-        PrivateFiles.create(partial, text.getBytes(StandardCharsets.US_ASCII));
-        Files.setPosixFilePermissions(partial, PosixFilePermissions.fromString(permissions));
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.US_ASCII), permissions);
     }
 
     private static String pem(String label, byte[] bytes) {

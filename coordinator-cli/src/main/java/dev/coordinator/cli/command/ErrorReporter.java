@@ -158,7 +158,7 @@ public final class ErrorReporter {
         return switch (reason) {
             case "NO_PRIMARY" ->
                 Optional.of("'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'"
-                        + " appoints one.");
+                        + " chooses one.");
             case "NO_SUCCESSOR", "UNFIT_TARGET" ->
                 Optional.of(
                         "'coordctl instances POOL' shows the state of each instance; 'coordctl uncordon' ends a cordon.");

@@ -3,15 +3,14 @@ package dev.coordinator.cli.run;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import dev.coordinator.client.Incarnation;
+import dev.coordinator.gateway.io.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -173,7 +172,7 @@ final class StateDirectory implements AutoCloseable {
     private void saveRuns(List<Long> runs) {
         RunHistory next = history.withRuns(runs);
         try {
-            replace(state, next.text());
+            DurableFiles.writeAtomically(state, next.text().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't write " + state + ": " + e);
         }
@@ -253,23 +252,6 @@ final class StateDirectory implements AutoCloseable {
             return empty;
         }
         throw new IllegalStateException("unknown result " + parseResult);
-    }
-
-    /** Replaces the file atomically, also if the machine crashes. */
-    private static void replace(Path file, String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel out = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
     }
 
     /** Maps a name to a file name. File names can't contain a slash, and pool and instance names no plus. */

@@ -56,7 +56,7 @@ public final class ClientToken {
     }
 
     /**
-     * Reads the token from a token of at most 8 KiB from a file, again each time that it is needed. The file may start with a
+     * Reads a token of at most 8 KiB from a file, again each time that it is needed. The file may start with a
      * byte-order mark or be in UTF-16.
      */
     public static ClientToken inFile(Path file) {

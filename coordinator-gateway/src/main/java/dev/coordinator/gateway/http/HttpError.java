@@ -8,6 +8,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.gateway.net.FairQuota;
 import io.grpc.Metadata;
 import io.grpc.protobuf.StatusProto;
@@ -29,7 +30,6 @@ record HttpError(HttpResponseStatus httpStatus, Status status, Map<String, Strin
     private static final HttpResponseStatus CLIENT_CLOSED_REQUEST =
             HttpResponseStatus.valueOf(499, "Client Closed Request");
 
-    private static final String DOMAIN = "coordinator.dev";
     private static final String REALM = "Bearer realm=\"coordinator\"";
     private static final int MAX_CHARACTERS_OF_VALUE = 64;
 
@@ -186,15 +186,7 @@ record HttpError(HttpResponseStatus httpStatus, Status status, Map<String, Strin
     }
 
     private static Status status(Code code, String reason, String message, Map<String, String> metadata) {
-        return Status.newBuilder()
-                .setCode(code.getNumber())
-                .setMessage(message)
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(reason)
-                        .setDomain(DOMAIN)
-                        .putAllMetadata(metadata)
-                        .build()))
-                .build();
+        return ErrorStatuses.error(code, message, reason, metadata).build();
     }
 
     /** Thrown when a request is rejected before a service has received it. The request had no effect. */

@@ -44,7 +44,7 @@ export class Actions {
               verb: 'callOffHandover',
               title: `Cancel the handover of ${feed.name}`,
               confirm: 'Cancel handover',
-              say: () => previews.callOff(feed.pool),
+              preview: () => previews.callOff(feed.pool),
             }),
           )
         : null,
@@ -54,7 +54,7 @@ export class Actions {
               verb: 'resume',
               title: `Resume ${feed.name}`,
               confirm: 'Resume',
-              say: () => previews.resume(feed.pool),
+              preview: () => previews.resume(feed.pool),
             }),
           )
         : button('pause', 'Pause…', () =>
@@ -63,7 +63,7 @@ export class Actions {
               title: `Pause ${feed.name}`,
               confirm: 'Pause',
               lasts: 'resumed',
-              say: () => previews.pause(feed.pool),
+              preview: () => previews.pause(feed.pool),
             }),
           ),
     ];
@@ -85,7 +85,7 @@ export class Actions {
               instance: id,
               title: `Uncordon ${id}`,
               confirm: 'Uncordon',
-              say: () => previews.uncordon(instance),
+              preview: () => previews.uncordon(instance),
             }),
           `Uncordon ${id}`,
         )
@@ -99,7 +99,7 @@ export class Actions {
               title: `Cordon ${id}`,
               confirm: 'Cordon',
               lasts: 'uncordoned',
-              say: () => previews.cordon(feed.pool, instance),
+              preview: () => previews.cordon(feed.pool, instance),
             }),
           `Cordon ${id}`,
         );
@@ -147,28 +147,28 @@ export class Actions {
   }
 
   /**
-   * @param asked `say` or `predict` returns the expected result; `lasts` names what ends the state, if it can end
+   * @param action `preview` or `predict` returns the expected result; `lasts` names what ends the state, if it can end
    *     automatically
    */
-  #ask(feed, notice, asked) {
+  #ask(feed, notice, action) {
     const effect = h('div', { class: 'effect', id: 'effect', 'aria-live': 'polite' });
     const reason = h('input', { name: 'reason', required: true, maxlength: MAX_REASON, autocomplete: 'off' });
     const who = h('input', { name: 'author', maxlength: MAX_AUTHOR, autocomplete: 'off', value: author() });
     const length = h('input', { name: 'length', autocomplete: 'off', placeholder: '30m' });
     const dialog = open({
-      title: asked.title,
-      confirm: asked.confirm,
+      title: action.title,
+      confirm: action.confirm,
       content: [
-        asked.extra,
+        action.extra,
         effect,
-        asked.lasts ? field('Duration', length, `For example 30m or 2h. Empty: until it is ${asked.lasts}.`) : null,
+        action.lasts ? field('Duration', length, `For example 30m or 2h. Empty: until it is ${action.lasts}.`) : null,
         field('Reason', reason, 'Stored in the history.'),
         field('Your name', who, 'Stored in the history with your address. It is not verified.'),
       ],
-      confirmed: () => this.#send(feed, notice, asked, { reason, who, length }, dialog),
+      confirmed: () => this.#send(feed, notice, action, { reason, who, length }, dialog),
     });
     const predict = () => {
-      const prediction = asked.predict ? asked.predict() : { refused: false, sentences: asked.say() };
+      const prediction = action.predict ? action.predict() : { refused: false, sentences: action.preview() };
       fill(
         effect,
         prediction.sentences.map((each) => h('p', {}, each)),
@@ -176,15 +176,15 @@ export class Actions {
       dialog.enable(!prediction.refused);
     };
     predict();
-    if (asked.watched) {
-      asked.watched.addEventListener('change', predict);
+    if (action.watched) {
+      action.watched.addEventListener('change', predict);
     }
-    (asked.watched || reason).focus();
+    (action.watched || reason).focus();
   }
 
-  async #send(feed, notice, asked, { reason, who, length }, dialog) {
+  async #send(feed, notice, action, { reason, who, length }, dialog) {
     const body = {
-      ...(asked.body ? asked.body() : {}),
+      ...(action.body ? action.body() : {}),
       comment: reason.value.trim(),
       requestedBy: requestedBy(who.value.trim()),
     };
@@ -197,11 +197,11 @@ export class Actions {
     }
     setAuthor(who.value.trim());
     const before = feed.pool;
-    const of = asked.instance ? `/instances/${encodeName(asked.instance)}` : '';
+    const of = action.instance ? `/instances/${encodeName(action.instance)}` : '';
     try {
-      const { outlook } = await post(`pools/${encodeName(feed.name)}${of}:${asked.verb}`, body);
-      this.#tracker = asked.verb === 'switchOver' ? new SwitchoverTracker(feed.name, outlook.logIndex) : null;
-      notice(RESULTS[asked.verb](outlook, feed.name, asked.instance, before));
+      const { outlook } = await post(`pools/${encodeName(feed.name)}${of}:${action.verb}`, body);
+      this.#tracker = action.verb === 'switchOver' ? new SwitchoverTracker(feed.name, outlook.logIndex) : null;
+      notice(RESULTS[action.verb](outlook, feed.name, action.instance, before));
       feed.poke();
       return true;
     } catch (failure) {

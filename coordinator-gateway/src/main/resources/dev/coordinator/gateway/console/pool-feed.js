@@ -82,14 +82,14 @@ export class PoolFeed {
     const path = `pools/${encodeName(this.name)}`;
     const { pool } = await get(path, { consistency }, { signal });
     const rest = { consistency: 'CONSISTENCY_STALE' };
-    const [seats, history, explanation] = await Promise.all([
+    const [page, history, explanation] = await Promise.all([
       get(`${path}/instances`, { page_size: MAX_INSTANCES, ...rest }, { signal }),
       get(`${path}/history`, { limit: MAX_CHANGES, newest_first: true, ...rest }, { signal }),
       get(`${path}:explain`, rest, { signal }),
     ]);
     this.pool = pool;
-    this.instances = seats.instances;
-    this.moreInstances = seats.nextPageToken !== '';
+    this.instances = page.instances;
+    this.moreInstances = page.nextPageToken !== '';
     this.changes = history.changes;
     this.explanation = explanation;
     this.isUnknown = false;

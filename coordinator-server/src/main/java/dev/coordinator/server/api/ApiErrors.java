@@ -1,5 +1,9 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+import static dev.coordinator.gateway.net.ErrorStatuses.error;
+import static dev.coordinator.gateway.net.ErrorStatuses.withRetryDelay;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
 import com.google.rpc.BadRequest;
@@ -31,8 +35,6 @@ import java.util.function.Supplier;
 /** Errors of the API: each has a canonical code, a message for people, and details for programs. */
 final class ApiErrors {
 
-    /** Domain of all reasons in {@link ErrorInfo}. */
-    static final String DOMAIN = "coordinator.dev";
 
     private static final int RETRY_MILLIS = 1_000;
 
@@ -102,26 +104,7 @@ final class ApiErrors {
                 .build();
     }
 
-    static Status.Builder error(Code code, String message, String reason, Map<String, String> metadata) {
-        return Status.newBuilder()
-                .setCode(code.getNumber())
-                .setMessage(message)
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(reason)
-                        .setDomain(DOMAIN)
-                        .putAllMetadata(metadata)
-                        .build()));
-    }
 
-    static Status withRetryDelay(Status.Builder status, int millis) {
-        Duration delay = Duration.newBuilder()
-                .setSeconds(millis / 1000)
-                .setNanos(millis % 1000 * 1_000_000)
-                .build();
-        return status.addDetails(
-                        Any.pack(RetryInfo.newBuilder().setRetryDelay(delay).build()))
-                .build();
-    }
 
     static StatusRuntimeException toException(Status status) {
         return StatusProto.toStatusRuntimeException(status);
@@ -245,14 +228,10 @@ final class ApiErrors {
         return new ErrorTemplate(Code.FAILED_PRECONDITION, message);
     }
 
-    static void close(ServerCall<?, ?> call, Status status) {
-        StatusRuntimeException error = toException(status);
-        call.close(error.getStatus(), Optional.ofNullable(error.getTrailers()).orElseGet(Metadata::new));
-    }
 
     /** Closes a call that never reaches its service. */
     static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status why) {
-        close(call, why);
+        ErrorStatuses.close(call, why);
         return new ServerCall.Listener<>() {};
     }
 
@@ -310,7 +289,7 @@ final class ApiErrors {
         }
 
         private Status retryable(Code code, String message, String reason, int millis) {
-            return ApiErrors.withRetryDelay(ApiErrors.error(code, message, reason, leader()), millis);
+            return withRetryDelay(error(code, message, reason, leader()), millis);
         }
 
         /** Rejects a change of the nodes; a conflict with another change is worth a retry. */

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
@@ -241,7 +243,7 @@ final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc.Cluste
                 .member(wanted)
                 .map(member -> Map.of("address", member.api().toString()))
                 .orElse(Map.of());
-        return ApiErrors.error(
+        return ErrorStatuses.error(
                         Code.FAILED_PRECONDITION,
                         "this is node " + self + "; send this request to node " + wanted + " itself",
                         "WRONG_NODE",

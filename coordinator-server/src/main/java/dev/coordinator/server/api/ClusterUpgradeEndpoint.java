@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
@@ -143,7 +145,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
                         silent.isEmpty() ? "" : "not reached: " + names(silent))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        return Optional.of(ApiErrors.error(
+        return Optional.of(ErrorStatuses.error(
                         Code.FAILED_PRECONDITION,
                         "every node must support version " + NEWEST + " of the rules; " + why + ". Nothing was changed",
                         older.isEmpty() ? "NOT_REACHED" : "OLDER_RELEASE",

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
@@ -125,7 +127,7 @@ final class CommandDispatcher {
         }
         return commandResult instanceof CommandResult.Rejected rejected
                 ? ApiErrors.rejected(rejected)
-                : ApiErrors.error(
+                : ErrorStatuses.error(
                                 Code.INTERNAL,
                                 "unexpected result for this request: "
                                         + commandResult.getClass().getSimpleName(),
@@ -162,7 +164,7 @@ final class CommandDispatcher {
                 return Optional.empty();
             }
             meter.reached(LimitKind.REQUESTS);
-            return Optional.of(ApiErrors.withRetryDelay(
+            return Optional.of(ErrorStatuses.withRetryDelay(
                     ApiErrors.limitError("requests", "requests a second of one caller", perSecond, perSecond + 1L),
                     (int) TimeUnit.NANOSECONDS.toMillis(waitNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1)));
         }

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+
 import com.google.rpc.Status;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
@@ -39,7 +41,7 @@ abstract class EndableCall<Q, R> extends ForwardingServerCall.SimpleForwardingSe
             ended = true;
             closing(io.grpc.Status.fromCodeValue(why.getCode()).withDescription(why.getMessage()));
             service.onCancel();
-            ApiErrors.close(call, why);
+            ErrorStatuses.close(call, why);
         }
     }
 

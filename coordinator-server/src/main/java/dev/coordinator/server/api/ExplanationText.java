@@ -28,8 +28,8 @@ final class ExplanationText {
                 .map(next -> nextPrimary(explanation, next))
                 .orElseGet(() -> noNextPrimary(explanation)));
         if (explanation.delayMillis() > 0) {
-            sentences.add("During " + DurationText.atMost(explanation.delayMillis())
-                    + " of this no instance can take over: "
+            sentences.add("For " + DurationText.atMost(explanation.delayMillis())
+                    + " of that time, no instance can take over: "
                     + switch (explanation.delayedBy()) {
                         case PAUSED -> "the pool is paused";
                         case BOOTSTRAPPING -> waitsForCandidates(explanation.pool());

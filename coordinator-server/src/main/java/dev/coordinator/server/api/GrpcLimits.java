@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.gateway.net.ErrorStatuses;
+
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.net.FairQuota;
@@ -150,7 +152,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
 
     private Status memoryExceeded() {
         meter.reached(LimitKind.HELD_BYTES);
-        return ApiErrors.withRetryDelay(
+        return ErrorStatuses.withRetryDelay(
                 ApiErrors.limitError(
                         "bytes",
                         "bytes of messages in memory, shared among all callers",
@@ -319,7 +321,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
 
         private void rejectForNow(Status.Builder why) {
             meter.reached(LimitKind.LONG_ANSWERS);
-            end(ApiErrors.withRetryDelay(why, 1_000));
+            end(ErrorStatuses.withRetryDelay(why, 1_000));
         }
 
         private void begin() {

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.server.cluster.HostPort;
+
 import dev.coordinator.server.config.DurationText;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.ListenerCertificate;
@@ -38,7 +40,6 @@ final class NodeFindings {
     /** With fewer writes the 99th percentile is the longest write, and a single one means little. */
     private static final int MIN_WRITES_FOR_P99 = 100;
 
-    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.\\d{1,3}){3}|\\[?::1]?):\\d+");
 
     private static final String RELOADED = "fix the file; it is read again every second";
 
@@ -51,7 +52,7 @@ final class NodeFindings {
         this.self = status.getNodeId();
     }
 
-    /** Finds them in everything else that the node reports, problems first. */
+    /** Returns the findings for a node's status, problems first. */
     static List<Finding> of(StatusResponseOrBuilder status) {
         NodeFindings findings = new NodeFindings(status);
         findings.checkRole();
@@ -164,7 +165,7 @@ final class NodeFindings {
                             "has %.1f of %.1f GiB free on its data disk; the node stops when the disk is full",
                             status.getDiskFreeBytes() / (double) (1 << 30),
                             status.getDiskTotalBytes() / (double) (1 << 30)),
-                    "on its machine run: df -h; du -sh on its node.data_dir");
+                    "on its machine, check the free space with df -h, and the size of node.data_dir with du -sh");
         }
         LogWrites writes = status.getLogWrites();
         boolean hasP99 = writes.getCount() >= MIN_WRITES_FOR_P99;
@@ -217,7 +218,7 @@ final class NodeFindings {
     private void checkAccess() {
         boolean isExposed = status.getNodesList().stream()
                 .filter(node -> node.getNodeId().equals(self))
-                .anyMatch(node -> !LOOPBACK.matcher(node.getApiAddress()).matches());
+                .anyMatch(node -> HostPort.parse(node.getApiAddress()).filter(HostPort::isLoopback).isEmpty());
         if (!status.hasAccess() && isExposed) {
             warn(
                     "access",

@@ -49,7 +49,7 @@ final class PoolProtoMapper {
                 .setPaused(view.pause().isPresent())
                 .addAllFindings(PoolFindings.of(view, System.currentTimeMillis()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
-        view.scheduledSwitchover().ifPresent(appointment -> pool.setScheduledSwitchover(scheduled(appointment)));
+        view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
         view.primary().ifPresent(primary -> pool.setPrimary(primary(primary)));
         view.lastChange().ifPresent(last -> pool.setLastChange(change(last)));

@@ -250,7 +250,10 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    /** Limiter of the queries of each source per second. Used by one thread. */
+    /**
+     * Limiter of the queries of each source per second. Used by one thread. Sources of UDP can be forged, so it rejects
+     * new ones when it is full; the API's rate limiter would forget old ones.
+     */
     static final class QueryLimiter {
 
         static final int MAX_PER_SECOND = 1_000;

@@ -23,19 +23,19 @@ final class FailoverForecast {
     private final Pool pool;
     private final ClusterTime now;
     private final long wallMillis;
-    private final RulesVersion pools;
+    private final RulesVersion rules;
 
     /**
      * Creates the forecast.
      *
      * @param wallMillis wall clock at {@code now}, which is assumed to advance like cluster time
-     * @param pools rules currently in use
+     * @param rules rules currently in use
      */
-    FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion pools) {
+    FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion rules) {
         this.pool = pool;
         this.now = now;
         this.wallMillis = wallMillis;
-        this.pools = pools;
+        this.rules = rules;
     }
 
     Explanation explain() {
@@ -58,10 +58,10 @@ final class FailoverForecast {
     /** Overdue instances may have failed. They count only if no other instance could ever become primary. */
     private FailoverSimulation simulate() {
         FailoverSimulation failoverSimulation =
-                new FailoverSimulation(pool, now, wallMillis, pools, instance -> instance.isFresh(now));
+                new FailoverSimulation(pool, now, wallMillis, rules, instance -> instance.isFresh(now));
         return failoverSimulation.next().isPresent()
                 ? failoverSimulation
-                : new FailoverSimulation(pool, now, wallMillis, pools, Instance::isLive);
+                : new FailoverSimulation(pool, now, wallMillis, rules, Instance::isLive);
     }
 
     /** During a drain, its successor; otherwise the instance that ranks best. */

@@ -200,7 +200,7 @@ public record PoolView(
             Optional<DuplicateId> duplicateId,
             Optional<Eviction> eviction) {
 
-        /** Fewer losses within the flap window are accidental. */
+        /** Number of losses within the flap window from which an instance counts as flapping. */
         public static final int MIN_FLAPPING_LOSSES = 3;
 
         public boolean isFlapping() {

@@ -29,7 +29,7 @@ public final class CheckInMetrics {
         }
         duration = metrics.histogram(
                         "coordinator_check_in_duration_seconds",
-                        "Time from the receipt of a check-in to its result, without punctual renewals, which wait.",
+                        "Time from the receipt of a check-in to its result. Excludes on-time renewals, which wait to share a commit.",
                         Unit.SECONDS,
                         CommandBatchMetrics.UPPER_BOUNDS_SECONDS)
                 .labelValues();

@@ -25,7 +25,7 @@ import picocli.CommandLine;
         description = {
             "Create the data directory of one node of a NEW cluster.",
             "",
-            "Refuses if there is data, or if the node lost its folder while its cluster runs:",
+            "Refuses if there is data, or if the node lost its data while its cluster runs:",
             "it has forgotten its vote and must join as a new voter."
         },
         footer = {
@@ -113,7 +113,7 @@ final class BootstrapCommand implements Callable<Integer> {
         }
 
         /**
-         * Does nothing if there is data: the folder is then refused with a better reason.
+         * Does nothing if there is data: the data directory is then refused with a better reason.
          *
          * @param firstIndex of the state that the cluster starts with; 0: none
          * @throws CommandException if the cluster runs, and this node may have voted in it

@@ -6,7 +6,7 @@ import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.io.DurableFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
@@ -168,13 +168,13 @@ final class ConfigureCommand implements Callable<Integer> {
         if (access != null) {
             byte[] content = Files.readAllBytes(access);
             keepPrevious("access file", rules, content);
-            NodeUser.write(rules, content, "rw-r-----");
+            DurableFiles.writeAtomically(rules, content, "rw-r-----");
             user.own(rules);
             setAccess(text, rules);
         }
         byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
         if (!replaces) {
-            NodeUser.write(configFile, content, "rw-r--r--");
+            DurableFiles.writeAtomically(configFile, content, "rw-r--r--");
         } else if (keepPrevious("configuration, with its comments,", configFile, content)) {
             NodeUser.rewrite(configFile, content);
         }
@@ -312,10 +312,10 @@ final class ConfigureCommand implements Callable<Integer> {
         Path rules = draft.resolveSibling("access.yaml.new");
         try {
             if (access != null) {
-                NodeUser.write(rules, Files.readAllBytes(access), "rw-------");
+                DurableFiles.writeAtomically(rules, Files.readAllBytes(access), "rw-------");
                 setAccess(text, rules);
             }
-            NodeUser.write(draft, text.yaml().getBytes(StandardCharsets.UTF_8), "rw-------");
+            DurableFiles.writeAtomically(draft, text.yaml().getBytes(StandardCharsets.UTF_8), "rw-------");
             NodeConfiguration loaded = ConfigurationLoader.load(draft, System.getenv(), List.of());
             List<String> missing = StartupChecks.requireFiles(loaded).missingNames(loaded.self());
             if (!missing.isEmpty()) {
@@ -338,7 +338,7 @@ final class ConfigureCommand implements Callable<Integer> {
         createDirectory(to);
         for (String name : List.of("ca.crt", node + ".crt", node + ".key")) {
             byte[] content = Files.readAllBytes(from.resolve(name));
-            NodeUser.write(to.resolve(name), content, name.endsWith(".key") ? "rw-------" : "rw-r--r--");
+            DurableFiles.writeAtomically(to.resolve(name), content, name.endsWith(".key") ? "rw-------" : "rw-r--r--");
             user.own(to.resolve(name));
         }
     }
@@ -381,20 +381,6 @@ final class ConfigureCommand implements Callable<Integer> {
             }
         }
 
-        /**
-         * Replaces a file atomically.
-         *
-         * @param permissions for example {@code rw-------}; the umask has no effect
-         */
-        static void write(Path file, byte[] content, String permissions) throws IOException {
-            Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.deleteIfExists(unfinished);
-            Files.createFile(
-                    unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-            Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
-            DurableFiles.replace(file, unfinished);
-        }
 
         /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
         static void rewrite(Path file, byte[] content) throws IOException {

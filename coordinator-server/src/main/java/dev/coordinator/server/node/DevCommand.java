@@ -4,7 +4,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.io.DurableFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;

@@ -22,7 +22,7 @@ import picocli.CommandLine;
             "Create the data directory of a node that joins a RUNNING cluster.",
             "",
             "Then start the node; it waits until it is added. Refuses if there is data.",
-            "Use this too for a node that lost its folder: it joins as a new voter."
+            "Use this too for a node that lost its data: it joins as a new voter."
         },
         footer = {
             "",

@@ -38,8 +38,8 @@ import picocli.CommandLine;
         versionProvider = ServerVersion.class,
         sortOptions = false,
         description = {
-            "Save this node's state to a backup, after most nodes were LOST FOR GOOD.",
-            "The node must be stopped; its folder is retired. Start a new cluster from the",
+            "Save this node's state to a backup, after most nodes were PERMANENTLY LOST.",
+            "The node must be stopped; its data is retired. Start a new cluster from the",
             "backup.",
             "",
             "Confirmed decisions may be lost. You see which, and must confirm. If more than",
@@ -101,7 +101,7 @@ final class RecoverCommand implements Callable<Integer> {
                 clusterIdConfirmation.require(loaded.cluster().id(), out);
                 BackupFile.write(file, backup);
                 log.retire("its state was saved to the backup " + file.toAbsolutePath()
-                        + ". If no new cluster starts from it, remove the file 'retired' to use the folder again");
+                        + ". If no new cluster starts from it, remove the file 'retired' to use the data directory again");
                 printNextSteps(out);
             }
         }

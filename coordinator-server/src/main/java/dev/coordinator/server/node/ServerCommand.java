@@ -44,7 +44,7 @@ import picocli.CommandLine;
             "  coordinator-server --config FILE",
             "",
             "New cluster from a backup: `coordinator-server restore --help`.",
-            "After most nodes were lost for good: `coordinator-server recover --help`.",
+            "After most nodes are permanently lost: `coordinator-server recover --help`.",
             "",
             "Exit status",
             "  143, 130  stopped by SIGTERM or Ctrl-C",

@@ -2,7 +2,7 @@ package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.io.DurableFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import java.io.Closeable;
 import java.io.IOException;

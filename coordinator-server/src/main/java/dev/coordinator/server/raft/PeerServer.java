@@ -104,14 +104,14 @@ final class PeerServer implements RpcServer {
     /**
      * Closes the connections of nodes that have left the cluster. To be called when one may have left.
      *
-     * @param isTold whether this node knows the current members; until then a certificate that was never known may be
+     * @param knowsRoster whether this node knows the current members; until then a certificate that was never known may be
      *     that of a node that has just joined
      */
-    void disconnectFormerNodes(boolean isTold) {
+    void disconnectFormerNodes(boolean knowsRoster) {
         admittedCertificates.forEach((certificate, wasKnown) -> {
             if (hosts.isKnownNode(certificate)) {
                 admittedCertificates.put(certificate, true);
-            } else if (wasKnown || isTold) {
+            } else if (wasKnown || knowsRoster) {
                 admittedCertificates.remove(certificate);
                 ChannelGroupFuture unused = connections.close(channel -> isOf(certificate, channel));
             }

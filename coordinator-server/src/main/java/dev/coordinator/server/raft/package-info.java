@@ -3,7 +3,7 @@
  *
  * <p>Implements the log that {@code replication} uses. Only this package knows the JRaft library.
  *
- * <p><b>May import</b> {@code io}, {@code membership}, {@code replication}, {@code tls}, {@code cluster}, {@code lease} and the
+ * <p><b>May import</b> {@code membership}, {@code replication}, {@code tls}, {@code cluster}, {@code lease} and the
  * gateway's package {@code net}.
  *
  * <p><b>Invariants</b>

@@ -1,7 +1,7 @@
 package dev.coordinator.server.signing;
 
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.io.DurableFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
@@ -203,17 +203,9 @@ public final class SigningKeyStore {
             keys.forEach(key -> lines.add(key.toText()));
             lines.add(checksum(lines));
             DurableFiles.writeAtomically(
-                    file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII), ownerOnly());
+                    file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII), "rw-------");
         }
 
-        private FileAttribute<?>[] ownerOnly() {
-            boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-            return posix
-                    ? new FileAttribute<?>[] {
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                    }
-                    : new FileAttribute<?>[0];
-        }
 
         private static String checksum(List<String> lines) {
             CRC32C crc = new CRC32C();

@@ -4,7 +4,7 @@
  * <p>Each node creates its own private keys, which never leave its data directory. The log, snapshots and other nodes
  * only contain public keys. The log alone decides which keys are valid, so all nodes agree.
  *
- * <p><b>May import</b> {@code io}, {@code lease} and {@code cluster}.
+ * <p><b>May import</b> {@code lease} and {@code cluster}.
  *
  * <p><b>Invariants</b>
  * <ul>

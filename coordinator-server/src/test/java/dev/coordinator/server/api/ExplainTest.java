@@ -108,7 +108,7 @@ final class ExplainTest {
         assertThat(response.getTextList())
                 .startsWith(
                         "If a failed now, c would be primary within 5m 33s.",
-                        "During 3m of this no instance can take over: the pool is paused.")
+                        "For 3m of that time, no instance can take over: the pool is paused.")
                 .last()
                 .asString()
                 .startsWith("Note: paused, so no other instance takes over automatically; ends in 5m");

@@ -10,7 +10,7 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.fuzz.ChecksumFixer;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.io.DurableFiles;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 /**
  * Codecs of everything that is stored in the log and in snapshots, or sent between nodes.
  *
- * <p>The bytes are versioned and stable: one value has one encoding, and every release reads what the releases from
- * which it supports an upgrade have written. Only this package uses the generated classes of the log format.
+ * <p>The bytes are versioned and stable: one value has one encoding, and every release reads what all earlier
+ * releases have written. Only this package uses the generated classes of the log format.
  *
  * <p>The names of the messages are fixed, and some differ from those of the classes:
  * <ul>

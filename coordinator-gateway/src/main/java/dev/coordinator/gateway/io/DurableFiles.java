@@ -1,4 +1,4 @@
-package dev.coordinator.server.io;
+package dev.coordinator.gateway.io;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -25,12 +26,24 @@ public final class DurableFiles {
 
     private DurableFiles() {}
 
+    /** Writes a file atomically: after a crash it has either the old or the new content. */
+    public static void writeAtomically(Path file, byte[] content) throws IOException {
+        replace(file, writeBeside(file, content));
+    }
+
     /**
-     * Writes a file atomically: after a crash it has either the old or the new content.
+     * As above, for a file with secrets or for other users. Until it is complete, only its owner can read it.
      *
-     * @param attributes of the new file, from its first byte on
+     * @param permissions for example {@code rw-------}; the umask has no effect
      */
-    public static void writeAtomically(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+    public static void writeAtomically(Path file, byte[] content, String permissions) throws IOException {
+        Path unfinished = writeBeside(
+                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
+        replace(file, unfinished);
+    }
+
+    private static Path writeBeside(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(unfinished);
         try (FileChannel channel = FileChannel.open(
@@ -41,7 +54,7 @@ public final class DurableFiles {
             }
             channel.force(true);
         }
-        replace(file, unfinished);
+        return unfinished;
     }
 
     /** Gives a written and synced file its final name. */
