@@ -35,15 +35,15 @@ final class BrokenModel {
 
     static Stream<ModelCheck> withoutARule() {
         return Stream.of(
-                ModelCheck.without("CountFromCompose", "leader", "S1").with("MaxFlight", "1"),
+                ModelCheck.without("CountFromSend", "leader", "S1").with("MaxFlight", "1"),
                 ModelCheck.without("SafetyMargin", "leader", "S1").with("MaxFlight", "1"),
                 ModelCheck.without("SafetyMargin", "fast", "S1"),
                 ModelCheck.without("NotBeforeDeadline", "leader", "S5"),
                 ModelCheck.without("NotBeforeDeadline", "leader", "S1"),
                 ModelCheck.without("NeverShorten", "operator", "S5"),
-                ModelCheck.without("StampAfterReceipt", "leader", "S1").with("MaxFlight", "1"),
+                ModelCheck.without("TimestampAfterReceipt", "leader", "S1").with("MaxFlight", "1"),
                 ModelCheck.without("BaseAndMarkTogether", "leader", "S1").with("MaxFlight", "1"),
-                ModelCheck.without("ForgetWhatIsCutOff", "leader", "S1").with("MaxFlight", "1"),
+                ModelCheck.without("NoCatchUp", "leader", "S1").with("MaxFlight", "1"),
                 ModelCheck.without("UnansweredCounts", "leader", "S5"),
                 ModelCheck.without("UnansweredCounts", "leader", "S1"),
                 ModelCheck.without("LowerSeqIsStale", "leader", "S5"),
@@ -55,7 +55,7 @@ final class BrokenModel {
                         .with("MaxFlight", "2")
                         .with("MaxDelay", "1")
                         .with("Features", "{\"drain\"}"),
-                ModelCheck.without("Promise", "handover", "S1")
+                ModelCheck.without("HoldingNothingIsBinding", "handover", "S1")
                         .with("MaxFlight", "2")
                         .with("Features", "{\"release\"}"),
                 ModelCheck.without("DrainFirst", "handover", "S1"),
@@ -67,19 +67,19 @@ final class BrokenModel {
                 ModelCheck.without("Tombstone", "operator", "S1"),
                 ModelCheck.without("Tombstone", "operator", "S5"),
                 ModelCheck.without("QuietAfterRestore", "operator", "S1"),
-                ModelCheck.without("PushIsNoGrant", "calm", "S3"),
-                ModelCheck.without("PushIsNoGrant", "calm", "S1"),
+                ModelCheck.without("NudgeIsNoGrant", "stable", "S3"),
+                ModelCheck.without("NudgeIsNoGrant", "stable", "S1"),
                 ModelCheck.without("DesignatedHoldsNothing", "handover", "S3"),
                 ModelCheck.without("InheritNothing", "restart", "S1"),
                 ModelCheck.without("InheritNothing", "restart", "S5"),
                 ModelCheck.without("TrueSupersedes", "restart", "S1"),
-                ModelCheck.without("ProveAlive", "calm-restart", "S7"),
-                ModelCheck.without("Replacement", "calm", "S7").with("MaxDelay", "0"),
-                ModelCheck.without("PassOver", "calm", "S7").with("MaxDelay", "0"),
-                ModelCheck.without("ChooseFresh", "calm", "S7").with("MaxDelay", "0"),
-                ModelCheck.without("PassOver", "calm-leader", "S7").with("MaxDelay", "0"),
-                ModelCheck.without("PassOver", "calm-handover", "S7"),
-                ModelCheck.without("PassOver", "calm-operator", "S7"),
+                ModelCheck.without("ProveAlive", "stable-restart", "S7"),
+                ModelCheck.without("Replacement", "stable", "S7").with("MaxDelay", "0"),
+                ModelCheck.without("ReplaceDesignated", "stable", "S7").with("MaxDelay", "0"),
+                ModelCheck.without("ChooseFresh", "stable", "S7").with("MaxDelay", "0"),
+                ModelCheck.without("ReplaceDesignated", "stable-leader", "S7").with("MaxDelay", "0"),
+                ModelCheck.without("ReplaceDesignated", "stable-handover", "S7"),
+                ModelCheck.without("ReplaceDesignated", "stable-operator", "S7"),
                 ModelCheck.without("NoUnsafeNow", "handover", "S1"),
                 ModelCheck.without("NoUnsafeNow", "handover", "S5"));
     }
@@ -96,14 +96,14 @@ final class BrokenModel {
     static Stream<ModelCheck> witnesses() {
         return Stream.of(
                 ModelCheck.witness("NoHandover", "handover"),
-                ModelCheck.witness("NoCallOff", "handover"),
+                ModelCheck.witness("NoCancelledDrain", "handover"),
                 ModelCheck.witness("NoForgottenTime", "leader"),
                 ModelCheck.witness("NoExpiry", "leader"),
                 ModelCheck.witness("NoStaleCheckIn", "leader"),
                 ModelCheck.witness("NoSupersededGrant", "restart"),
                 ModelCheck.witness("NoRivalRun", "restart"),
                 ModelCheck.witness("NoDeletedLease", "operator"),
-                ModelCheck.witness("NoPassingOver", "calm").with("MaxDelay", "0"));
+                ModelCheck.witness("NoWaitForDeadDesignated", "stable").with("MaxDelay", "0"));
     }
 
     /** A model in which none of these events can happen would satisfy any guarantee. */

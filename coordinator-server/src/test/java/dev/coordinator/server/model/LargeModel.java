@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Model in larger instances. Each is searched completely or until its time limit.
+ * Checks of larger configurations of the model. Each is searched completely or until its time limit.
  *
  * <p>{@code mvn -B verify -DskipTests -Pmodel -Dmodel.minutes=10}
  */
@@ -38,15 +38,17 @@ final class LargeModel {
 
     static Stream<ModelCheck> checks() {
         return Stream.of(
-                ModelCheck.whole("handover").with("MaxFlight", "2"),
-                ModelCheck.whole("restart").with("MaxFlight", "2").with("MaxDelay", "2"),
-                ModelCheck.whole("operator").with("MaxFlight", "2"),
-                ModelCheck.whole("calm").with("MaxDelay", "2").with("Reborn", "{a}"),
-                ModelCheck.whole("calm-leader").with("MaxDelay", "2"),
-                ModelCheck.whole("calm-handover").with("Ttls", "{3}").with("MaxDelay", "1"),
-                ModelCheck.whole("calm-operator").with("Ttls", "{2, 3}").with("MaxDelay", "1"),
-                ModelCheck.whole("leader").with("MaxFlight", "3").with("MaxDelay", "3"),
-                ModelCheck.whole("large"));
+                ModelCheck.allGuarantees("handover").with("MaxFlight", "2"),
+                ModelCheck.allGuarantees("restart").with("MaxFlight", "2").with("MaxDelay", "2"),
+                ModelCheck.allGuarantees("operator").with("MaxFlight", "2"),
+                ModelCheck.allGuarantees("stable").with("MaxDelay", "2").with("Restartable", "{a}"),
+                ModelCheck.allGuarantees("stable-leader").with("MaxDelay", "2"),
+                ModelCheck.allGuarantees("stable-handover").with("Ttls", "{3}").with("MaxDelay", "1"),
+                ModelCheck.allGuarantees("stable-operator")
+                        .with("Ttls", "{2, 3}")
+                        .with("MaxDelay", "1"),
+                ModelCheck.allGuarantees("leader").with("MaxFlight", "3").with("MaxDelay", "3"),
+                ModelCheck.allGuarantees("large"));
     }
 
     @ParameterizedTest

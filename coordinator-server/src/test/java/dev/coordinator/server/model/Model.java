@@ -17,7 +17,7 @@ final class Model {
 
     private Model() {}
 
-    static Path instance(String name) {
+    static Path config(String name) {
         return FOLDER.resolve(name + ".cfg");
     }
 

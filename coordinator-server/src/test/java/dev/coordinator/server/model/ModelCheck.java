@@ -11,37 +11,37 @@ import java.util.TreeMap;
 /**
  * Check by TLC.
  *
- * @param instance name of the model's configuration file
+ * @param config name of the model's configuration file
  * @param bounds constants that differ from that file's
  * @param broken the rule that is switched off, if any
  * @param property the only property to check; empty for all guarantees
  */
-record ModelCheck(String instance, Map<String, String> bounds, Optional<String> broken, Optional<String> property) {
+record ModelCheck(String config, Map<String, String> bounds, Optional<String> broken, Optional<String> property) {
 
-    private static final Set<String> OF_STATES = Set.of("S1", "S7", "NoPassingOver");
+    private static final Set<String> INVARIANTS = Set.of("S1", "S7", "NoWaitForDeadDesignated");
 
     ModelCheck {
         bounds = Collections.unmodifiableMap(new TreeMap<>(bounds));
     }
 
     /** Checks all guarantees of the complete model. */
-    static ModelCheck whole(String instance) {
-        return new ModelCheck(instance, Map.of(), Optional.empty(), Optional.empty());
+    static ModelCheck allGuarantees(String config) {
+        return new ModelCheck(config, Map.of(), Optional.empty(), Optional.empty());
     }
 
-    static ModelCheck without(String rule, String instance, String property) {
-        return new ModelCheck(instance, Map.of(), Optional.of(rule), Optional.of(property));
+    static ModelCheck without(String rule, String config, String property) {
+        return new ModelCheck(config, Map.of(), Optional.of(rule), Optional.of(property));
     }
 
     /** Checks that the event that {@code property} excludes does happen. */
-    static ModelCheck witness(String property, String instance) {
-        return new ModelCheck(instance, Map.of(), Optional.empty(), Optional.of(property));
+    static ModelCheck witness(String property, String config) {
+        return new ModelCheck(config, Map.of(), Optional.empty(), Optional.of(property));
     }
 
     ModelCheck with(String constant, String value) {
         Map<String, String> more = new TreeMap<>(bounds);
         more.put(constant, value);
-        return new ModelCheck(instance, more, broken, property);
+        return new ModelCheck(config, more, broken, property);
     }
 
     /** Configuration for this check. */
@@ -57,14 +57,14 @@ record ModelCheck(String instance, Map<String, String> bounds, Optional<String> 
                 lines.add(line);
             }
         }
-        property.ifPresent(name -> lines.add((OF_STATES.contains(name) ? "INVARIANT " : "PROPERTY ") + name));
+        property.ifPresent(name -> lines.add((INVARIANTS.contains(name) ? "INVARIANT " : "PROPERTY ") + name));
         return String.join("\n", lines) + "\n";
     }
 
     @Override
     public String toString() {
         return property.orElse("all guarantees")
-                + broken.map(rule -> " without " + rule).orElse("") + ", " + instance
+                + broken.map(rule -> " without " + rule).orElse("") + ", " + config
                 + (bounds.isEmpty() ? "" : " " + bounds);
     }
 }

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  * @param violated the violated property, if any
  * @param complete whether every reachable state was searched; not after a violation or a timeout
  * @param states number of distinct states found
- * @param story the behaviour that violates the property: the changes of each step
+ * @param trace the behaviour that violates the property: the changes of each step
  */
-record ModelResult(Optional<String> violated, boolean complete, long states, List<String> story) {
+record ModelResult(Optional<String> violated, boolean complete, long states, List<String> trace) {
 
     private static final Pattern VIOLATED =
             Pattern.compile("^Error: (?:Invariant|Action property) (\\w+) is violated", Pattern.MULTILINE);
@@ -32,14 +32,14 @@ record ModelResult(Optional<String> violated, boolean complete, long states, Lis
         }
         // TLC also reports completion after a timeout; the number of states left on the queue tells the difference.
         boolean complete = property.isEmpty() && number(counts.get(), 2) == 0;
-        return new ModelResult(property, complete, number(counts.get(), 1), story(output));
+        return new ModelResult(property, complete, number(counts.get(), 1), trace(output));
     }
 
     private static long number(MatchResult counts, int group) {
         return Long.parseLong(counts.group(group).replace(",", ""));
     }
 
-    private static List<String> story(String output) {
+    private static List<String> trace(String output) {
         return output.lines()
                 .dropWhile(line -> !line.startsWith("State 1:"))
                 .takeWhile(line -> !line.matches("\\d+ states generated.*"))
@@ -48,6 +48,6 @@ record ModelResult(Optional<String> violated, boolean complete, long states, Lis
     }
 
     int steps() {
-        return (int) story.stream().filter(line -> line.startsWith("State ")).count() - 1;
+        return (int) trace.stream().filter(line -> line.startsWith("State ")).count() - 1;
     }
 }

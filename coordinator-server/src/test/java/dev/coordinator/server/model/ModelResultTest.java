@@ -47,7 +47,7 @@ final class ModelResultTest {
 
         assertThat(modelResult.violated()).contains("S5");
         assertThat(modelResult.steps()).isEqualTo(1);
-        assertThat(modelResult.story()).hasSize(4);
+        assertThat(modelResult.trace()).hasSize(4);
     }
 
     @Test

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 /** Runner of parallel checks. They start before their results are needed, and end with the runner. */
 final class ModelRuns {
 
-    private static final int AT_ONCE = 2;
+    private static final int PARALLEL_CHECKS = 2;
 
     private final Tlc tlc;
     private final Path folder;
-    private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+    private final ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_CHECKS);
     private final Map<ModelCheck, Future<ModelResult>> modelResults = new ConcurrentHashMap<>();
 
     ModelRuns(Tlc tlc, Path folder) {
@@ -31,7 +31,7 @@ final class ModelRuns {
         modelResults.computeIfAbsent(modelCheck, this::submit);
     }
 
-    /** Waits for a check and prints its result, with all steps if {@code -Dmodel.stories} is set. */
+    /** Waits for a check and prints its result, with all steps if {@code -Dmodel.traces} is set. */
     ModelResult of(ModelCheck modelCheck) throws ExecutionException, InterruptedException {
         ModelResult modelResult =
                 modelResults.computeIfAbsent(modelCheck, this::submit).get();
@@ -41,8 +41,8 @@ final class ModelRuns {
                         .map(property -> property + " violated after " + modelResult.steps() + " steps")
                         .orElse(modelResult.complete() ? "holds" : "holds so far")
                 + ", " + modelResult.states() + " states");
-        if (System.getProperty("model.stories") != null) {
-            modelResult.story().forEach(System.out::println);
+        if (System.getProperty("model.traces") != null) {
+            modelResult.trace().forEach(System.out::println);
         }
         return modelResult;
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Model in small instances: the guarantees hold. */
+/** Checks that the guarantees hold in small configurations of the model. */
 final class ModelTest {
 
     @TempDir
@@ -28,7 +28,7 @@ final class ModelTest {
     @BeforeAll
     static void begin() {
         modelRuns = new ModelRuns(new Tlc(true, "1g", 1, Duration.ofMinutes(10)), folder);
-        wholes().forEach(modelRuns::begin);
+        checks().forEach(modelRuns::begin);
     }
 
     @AfterAll
@@ -36,23 +36,23 @@ final class ModelTest {
         modelRuns.end();
     }
 
-    static Stream<ModelCheck> wholes() {
+    static Stream<ModelCheck> checks() {
         return Stream.of(
                         "leader",
                         "restart",
                         "handover",
                         "operator",
                         "fast",
-                        "calm",
-                        "calm-leader",
-                        "calm-handover",
-                        "calm-operator",
-                        "calm-restart")
-                .map(ModelCheck::whole);
+                        "stable",
+                        "stable-leader",
+                        "stable-handover",
+                        "stable-operator",
+                        "stable-restart")
+                .map(ModelCheck::allGuarantees);
     }
 
     @ParameterizedTest
-    @MethodSource("wholes")
+    @MethodSource("checks")
     void everyGuaranteeHolds(ModelCheck modelCheck) throws Exception {
         ModelResult modelResult = modelRuns.of(modelCheck);
 

@@ -21,7 +21,7 @@ import tlc2.TLC;
  */
 record Tlc(boolean isShort, String memory, int workers, Duration limit) {
 
-    private static final Duration TO_START_AND_STOP = Duration.ofMinutes(2);
+    private static final Duration START_AND_STOP_TIME = Duration.ofMinutes(2);
 
     ModelResult run(ModelCheck modelCheck, Path folder) throws IOException, InterruptedException {
         try (Stream<Path> files = Files.list(Model.FOLDER)) {
@@ -32,7 +32,7 @@ record Tlc(boolean isShort, String memory, int workers, Duration limit) {
         }
         Files.writeString(
                 folder.resolve("check.cfg"),
-                modelCheck.configuration(Files.readString(Model.instance(modelCheck.instance()))));
+                modelCheck.configuration(Files.readString(Model.config(modelCheck.config()))));
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(command(folder))
                 .directory(folder.toFile())
@@ -40,7 +40,7 @@ record Tlc(boolean isShort, String memory, int workers, Duration limit) {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            process.waitFor(limit.plus(TO_START_AND_STOP).toMillis(), TimeUnit.MILLISECONDS);
+            process.waitFor(limit.plus(START_AND_STOP_TIME).toMillis(), TimeUnit.MILLISECONDS);
         } finally {
             process.destroyForcibly().onExit().join();
         }
@@ -68,7 +68,7 @@ record Tlc(boolean isShort, String memory, int workers, Duration limit) {
                 "check.cfg",
                 "-difftrace",
                 "-nowarning",
-                "Promises");
+                "Guarantees");
     }
 
     private static URI jar() {

@@ -1,4 +1,4 @@
------------------------------- MODULE Promises -----------------------------
+----------------------------- MODULE Guarantees -----------------------------
 (***************************************************************************)
 (* Guarantees of Lease. S2, S3 and S5 are about steps, S1 and S7 about     *)
 (* states. The witnesses show that the events concerned happen.            *)
@@ -16,7 +16,7 @@ S2 == [][grant' # grant => grant'.epoch > grant.epoch]_vars
 (* begins with a check-in of its holder, and an instance holds a lease     *)
 (* only after the response.                                                *)
 Began(p) == procs'[p].until > procs[p].until
-S3 == [][/\ grant' # grant => \E m \in net : m.kind = "ask" /\ m.from = grant'.to /\ m.at = grant'.at
+S3 == [][/\ grant' # grant => \E m \in net : m.kind = "checkIn" /\ m.from = grant'.to /\ m.at = grant'.at
          /\ \A p \in Processes : Began(p) =>
               \E m \in net : m.kind = "validity" /\ m.to = p /\ m.epoch = procs'[p].epoch]_vars
 
@@ -24,71 +24,75 @@ S3 == [][/\ grant' # grant => \E m \in net : m.kind = "ask" /\ m.from = grant'.t
 (* holder or by the certificate of its death, and a deadline never moves   *)
 (* earlier.                                                                *)
 EndsLease(m) ==
-  \/ m.from = pool.who /\ m.say \in {"nothing", "release"} /\ m.at > grant.at
-  \/ m.names /\ pool.who \in Elder(m.from) /\ procs[pool.who].life = "dead"
-Stays == /\ Running(pool)' /\ pool'.deadline >= pool.deadline
-         /\ HasLease(pool)' => pool'.epoch = pool.epoch /\ pool'.who = pool.who
-S5 == [][Running(pool) => \/ Stays
-                          \/ applied' >= pool.deadline
-                          \/ \E m \in net : m.kind = "ask" /\ EndsLease(m)]_vars
+  \/ m.from = pool.holder /\ m.report \in {"nothing", "release"} /\ m.at > grant.at
+  \/ m.supersedes /\ pool.holder \in Predecessors(m.from) /\ procs[pool.holder].life = "dead"
+Stays == /\ BlocksGrants(pool)' /\ pool'.deadline >= pool.deadline
+         /\ HasLease(pool)' => pool'.epoch = pool.epoch /\ pool'.holder = pool.holder
+S5 == [][BlocksGrants(pool) => \/ Stays
+                               \/ applied' >= pool.deadline
+                               \/ \E m \in net : m.kind = "checkIn" /\ EndsLease(m)]_vars
 
 (* Liveness, as a bound: in a stable phase, a pool that could have a       *)
 (* primary has one within an interval, one more if a process has to prove  *)
 (* that it is alive, and one and a half (rounded up: two) for each dead    *)
 (* instance.                                                               *)
-\* In a stable phase nothing fails, and each live process checks in once per tick. Only the calm
-\* configurations have one. S7 fails in calm-restart without ProveAlive, and in the other four without
-\* PassOver. No stable phase follows two simultaneous processes of one instance: the replaced run is no
-\* candidate, even if it is the only one alive.
-Lifeless == {i \in Instances : \A p \in Processes : p[1] = i => ~Alive(p)}
-S7 == idle <= 1 + Cardinality(Reborn) + 2 * Cardinality(Lifeless)
+\* In a stable phase nothing fails, and each live process checks in once per tick. Only the stable
+\* configurations have one. S7 fails in stable-restart without ProveAlive, and in the other four without
+\* ReplaceDesignated. No stable phase follows two simultaneous processes of one instance: the replaced run is
+\* no candidate, even if it is the only one alive.
+DeadInstances == {i \in Instances : \A p \in Processes : p[1] = i => ~Alive(p)}
+S7 == idle <= 1 + Cardinality(Restartable) + 2 * Cardinality(DeadInstances)
 
 -----------------------------------------------------------------------------
 (* For TLC. Only differences of times and of epochs decide anything, so    *)
-(* states that differ by a shift are one, and the search is finite.        *)
+(* states that differ by a shift are equal, and the search is finite.      *)
 
 Age(t) == Min(now - t, MaxDelay + 1)
 Lag(epoch) == epochs - epoch
-Flying(kind, p) == {m \in net : IF kind = "ask" THEN m.kind = kind /\ m.from = p ELSE m.kind # "ask" /\ m.to = p}
+InTransit(kind, p) ==
+  {m \in net : IF kind = "checkIn" THEN m.kind = kind /\ m.from = p ELSE m.kind # "checkIn" /\ m.to = p}
 AgeIf(relevant, t) == IF relevant THEN Age(t) ELSE MaxDelay + 1
 \* The view also drops what can no longer matter, such as a seq when no older message is in transit.
 View ==
-  <<reading - applied, gain, ttl, calm, idle,
-    [pool EXCEPT !.deadline = IF Running(pool) THEN @ - applied ELSE 0, !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
+  <<reading - applied, gain, ttl, stable, idle,
+    [pool EXCEPT !.deadline = IF BlocksGrants(pool) THEN @ - applied ELSE 0,
+                 !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
     [i \in Instances |-> [members[i] EXCEPT
-      !.seq = AgeIf(\E m \in Flying("ask", members[i].run) : m.at <= members[i].seq, @),
+      !.seq = AgeIf(\E m \in InTransit("checkIn", members[i].run) : m.at <= members[i].seq, @),
       !.seen = IF Has("timely") THEN Min(applied - @, Interval + Grace + 1) ELSE 0,
       !.electable = Has("timely") /\ @]],
     [p \in Processes |-> [procs[p] EXCEPT
       !.until = IF Holds(p) THEN @ - now ELSE 0,
       !.sent = IF @ = now THEN 1 ELSE 0,
-      !.promise = AgeIf(\E m \in Flying("ask", p) \cup Flying("answer", p) : m.at < procs[p].promise, @),
-      !.epoch = IF \E m \in Flying("answer", p) : m.epoch < epochs THEN Lag(@) ELSE Min(Lag(@), 1)]],
-    {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "ask" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in net},
-    AgeIf(\E m \in Flying("ask", pool.who) : m.at <= grant.at, grant.at)>>
-Alike == Permutations(Instances)
+      !.ignoreBefore = AgeIf(\E m \in InTransit("checkIn", p) \cup InTransit("response", p) :
+                               m.at < procs[p].ignoreBefore, @),
+      !.epoch = IF \E m \in InTransit("response", p) : m.epoch < epochs THEN Lag(@) ELSE Min(Lag(@), 1)]],
+    {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "checkIn" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in net},
+    AgeIf(\E m \in InTransit("checkIn", pool.holder) : m.at <= grant.at, grant.at)>>
+InstanceSymmetry == Permutations(Instances)
 
 -----------------------------------------------------------------------------
 (* Witnesses. Each is violated, or the model lacks the event.              *)
 
 \* A handover finishes: the designated successor is granted (11 steps).
-NoHandover == [][~(pool.state = "designated" /\ grant'.epoch > grant.epoch /\ grant'.to = pool.who)]_vars
+NoHandover == [][~(pool.state = "designated" /\ grant'.epoch > grant.epoch /\ grant'.to = pool.holder)]_vars
 \* A drain is cancelled and the primary stays (4 steps).
-NoCallOff == [][~(pool.state = "draining" /\ pool'.state = "held" /\ pool'.epoch = pool.epoch)]_vars
+NoCancelledDrain == [][~(pool.state = "draining" /\ pool'.state = "held" /\ pool'.epoch = pool.epoch)]_vars
 \* A leader change forgets time while the lease is held (4 steps).
 NoForgottenTime == [][~(HasLease(pool) /\ reading' < reading)]_vars
 \* A lease expires and another is granted (8 steps).
 NoExpiry == [][~(HasLease(pool) /\ applied' >= pool.deadline /\ grant'.epoch > grant.epoch)]_vars
 \* A check-in comes after a later one (3 steps).
-NoStaleCheckIn == [][~\E m \in net \ net' : m.kind = "ask" /\ Claim(m) = "stale"]_vars
+NoStaleCheckIn == [][~\E m \in net \ net' : m.kind = "checkIn" /\ SenderCheck(m) = "stale"]_vars
 \* A restarted instance ends its dead predecessor's lease (6 steps).
 NoSupersededGrant ==
-  [][~(HasLease(pool) /\ grant'.epoch > grant.epoch /\ pool.who \in Elder(grant'.to) /\ applied' < pool.deadline)]_vars
+  [][~(HasLease(pool) /\ grant'.epoch > grant.epoch /\ pool.holder \in Predecessors(grant'.to)
+       /\ applied' < pool.deadline)]_vars
 \* A second run proves itself and replaces the one that holds the lease (10 steps).
 NoRivalRun == [][~\E i \in Instances : /\ members[i].run # None /\ Holds(members[i].run)
                                       /\ members'[i].run \notin {None, members[i].run}]_vars
 \* A deleted pool grants again, after its deadline (10 steps).
 NoDeletedLease == [][~(pool.state = "quiet" /\ grant'.epoch > grant.epoch)]_vars
 \* In a stable phase a pool waits for a dead designated instance (16 steps).
-NoPassingOver == idle < 2
+NoWaitForDeadDesignated == idle < 2
 =============================================================================
