@@ -12,173 +12,173 @@ import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
- * The library's own rules of one membership, {@link MembershipStateMachine} itself, without its loop, lines and clock: a simulator gives
- * it time, answers and failures. It lives here because the rules are package-private.
+ * Adapter that runs the client's {@link MembershipStateMachine} without its event loop, connections and clock. The
+ * simulator supplies time, responses and failures. It is in this package because the state machine is package-private.
  */
 public final class SimulatedMembership {
 
-    private final Surroundings around;
+    private final Environment environment;
     private final MembershipStateMachine membershipStateMachine;
     private ReportedState reportedState;
 
-    /** Of an instance that may be primary. */
+    /** Creates the membership of an electable instance. */
     public SimulatedMembership(
-            String pool, String instance, int priority, RandomGenerator random, Surroundings around) {
-        this.around = around;
+            String pool, String instance, int priority, RandomGenerator random, Environment environment) {
+        this.environment = environment;
         this.reportedState = new ReportedState(Member.of(pool, instance).priority(priority), Optional.empty());
         this.membershipStateMachine =
                 new MembershipStateMachine(reportedState, List.of(), new BackoffPolicy(Duration.ofSeconds(5), random));
     }
 
-    /** What the membership wants done. */
-    public interface Surroundings {
-        /** By its own clock: the true time is at {@code earliest} or later. */
+    /** Clock of the membership, and receiver of its effects. */
+    public interface Environment {
+        /** Lower bound of the current time, by the client's clock. */
         long earliestNanos();
 
-        /** By its own clock: the true time is at {@code latest} or earlier. */
+        /** Upper bound of the current time, by the client's clock. */
         long latestNanos();
 
-        /** The belief may have changed; always told before anything else is wanted. */
-        void believes(Optional<Belief> belief);
+        /** The held lease may have changed. Called before the effects of each input. */
+        void leaseChanged(Optional<HeldLease> lease);
 
-        void send(Said said);
+        void send(Request request);
 
-        /** Another node is to be talked to. */
-        void moveOn();
+        /** Sends further requests to another node. */
+        void switchNode();
 
-        /** The application is to stop, and to report that by the number. */
-        void stop(long number);
+        /** Asks the application to stop. It confirms with this number. */
+        void stopApplication(long number);
 
-        /** Nothing follows. */
+        /** The membership has ended. */
         void ended();
     }
 
-    /** A lease that is held until its end by the own clock. */
-    public record Belief(long epoch, long endNanos) {}
+    /** Lease that the client holds, with its end by the client's clock. */
+    public record HeldLease(long epoch, long endNanos) {}
 
     /**
-     * One message.
+     * Check-in or leave request.
      *
-     * @param holding absent: not said
-     * @param brief as a renewal by {@code handle}, which says nothing else
+     * @param holdingEpoch empty if the request omits it
+     * @param renewal whether it is a renewal by {@code handle}, without attributes
      */
-    public record Said(
+    public record Request(
             long seq,
             boolean leave,
-            OptionalLong holding,
+            OptionalLong holdingEpoch,
             boolean release,
-            boolean brief,
+            boolean renewal,
             long handle,
             long nonce,
             boolean electable,
             int priority) {}
 
-    /** Why there was no answer. */
-    public enum NoAnswer {
+    /** Reason why a request has no response. */
+    public enum FailureKind {
         UNREACHABLE,
-        NOT_NOW,
+        RETRY_LATER,
         UNKNOWN_HANDLE,
-        REFUSED
+        REJECTED
     }
 
     public void start() {
-        done(membershipStateMachine.start(now()));
+        applyEffects(membershipStateMachine.start(now()));
     }
 
-    public void due() {
-        done(membershipStateMachine.tick(now()));
+    public void tick() {
+        applyEffects(membershipStateMachine.tick(now()));
     }
 
-    public void answered(long seq, CheckInResponse response) {
-        done(membershipStateMachine.handleResponse(now(), seq, response));
+    public void handleResponse(long seq, CheckInResponse response) {
+        applyEffects(membershipStateMachine.handleResponse(now(), seq, response));
     }
 
     public void left(long seq) {
-        done(membershipStateMachine.leaveConfirmed(seq));
+        applyEffects(membershipStateMachine.leaveConfirmed(seq));
     }
 
-    public void failed(long seq, NoAnswer reason, Duration retryAfter) {
-        done(membershipStateMachine.handleFailure(
+    public void failed(long seq, FailureKind reason, Duration retryAfter) {
+        applyEffects(membershipStateMachine.handleFailure(
                 now(),
                 seq,
                 switch (reason) {
                     case UNREACHABLE -> new RequestFailure.Unreachable("unreachable");
-                    case NOT_NOW -> new RequestFailure.RetryLater("not now", retryAfter);
+                    case RETRY_LATER -> new RequestFailure.RetryLater("not now", retryAfter);
                     case UNKNOWN_HANDLE -> new RequestFailure.UnknownHandle("unknown handle");
-                    case REFUSED -> new RequestFailure.PermanentRejection("refused");
+                    case REJECTED -> new RequestFailure.PermanentRejection("refused");
                 }));
     }
 
     public void nudged() {
-        done(membershipStateMachine.handleNudge(now()));
+        applyEffects(membershipStateMachine.handleNudge(now()));
     }
 
-    public void electable(boolean electable) {
+    public void setElectable(boolean electable) {
         reportedState = reportedState.withUnelectableReason(electable ? Optional.empty() : Optional.of("not now"));
-        done(membershipStateMachine.updateReportedState(now(), reportedState));
+        applyEffects(membershipStateMachine.updateReportedState(now(), reportedState));
     }
 
-    public void priority(int priority) {
+    public void setPriority(int priority) {
         reportedState = reportedState.withMember(reportedState.member().priority(priority));
-        done(membershipStateMachine.updateReportedState(now(), reportedState));
+        applyEffects(membershipStateMachine.updateReportedState(now(), reportedState));
     }
 
     public void release() {
-        done(membershipStateMachine.release(now()));
+        applyEffects(membershipStateMachine.release(now()));
     }
 
     public void leave() {
-        done(membershipStateMachine.leave(now()));
+        applyEffects(membershipStateMachine.leave(now()));
     }
 
-    /** The application has stopped, as it was told by this number. */
+    /** Confirms the request to stop that has this number. */
     public void stopped(long number) {
-        done(membershipStateMachine.applicationStopped(now(), number));
+        applyEffects(membershipStateMachine.applicationStopped(now(), number));
     }
 
-    /** When {@link #due} is to be called, by the own clock; empty: not until something else happens. */
+    /** Time of the next {@link #tick}, by the client's clock; empty if no timer is pending. */
     public OptionalLong nextWakeNanos() {
         ClockDeadline next = membershipStateMachine.nextWake();
         return next.equals(ClockDeadline.NEVER) ? OptionalLong.empty() : OptionalLong.of(next.nanos());
     }
 
     private LeaseTime now() {
-        return new LeaseTime(around.earliestNanos(), around.latestNanos());
+        return new LeaseTime(environment.earliestNanos(), environment.latestNanos());
     }
 
-    /** As {@link DefaultMembership} does it: what is believed is seen before anything is said. */
-    private void done(List<Effect> effects) {
-        around.believes(membershipStateMachine
+    /** Publishes the held lease before it performs the effects, as {@link DefaultMembership} does. */
+    private void applyEffects(List<Effect> effects) {
+        environment.leaseChanged(membershipStateMachine
                 .snapshot()
                 .held()
-                .map(held -> new Belief(held.epoch().number(), held.end().nanos())));
+                .map(held -> new HeldLease(held.epoch().number(), held.end().nanos())));
         effects.forEach(this::perform);
     }
 
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            around.send(said(send.message()));
+            environment.send(toRequest(send.message()));
         } else if (effect instanceof Effect.SwitchEndpoint) {
-            around.moveOn();
+            environment.switchNode();
         } else if (effect instanceof Effect.StopApplication stopApplication) {
-            around.stop(stopApplication.number());
+            environment.stopApplication(stopApplication.number());
         } else if (effect instanceof Effect.Ended) {
-            around.ended();
+            environment.ended();
         }
     }
 
-    /** What {@link RequestProtoMapper} makes of it on a stream. */
-    private Said said(MembershipRequest message) {
+    /** Maps a message as {@link RequestProtoMapper} does for a session. */
+    private Request toRequest(MembershipRequest message) {
         boolean electable = reportedState.unelectableReason().isEmpty();
         int priority = reportedState.member().priority();
         if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
-            return new Said(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, electable, priority);
+            return new Request(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, electable, priority);
         }
         boolean released = checkIn.leaseReport() instanceof LeaseReport.Released;
-        return new Said(
+        return new Request(
                 checkIn.seq(),
                 false,
-                holding(checkIn.leaseReport()),
+                holdingEpoch(checkIn.leaseReport()),
                 released,
                 checkIn.handle() != 0 && checkIn.nonce() == 0 && !released,
                 checkIn.handle(),
@@ -187,7 +187,7 @@ public final class SimulatedMembership {
                 priority);
     }
 
-    private static OptionalLong holding(LeaseReport leaseReport) {
+    private static OptionalLong holdingEpoch(LeaseReport leaseReport) {
         if (leaseReport instanceof LeaseReport.Holding held) {
             return OptionalLong.of(held.epoch().number());
         }

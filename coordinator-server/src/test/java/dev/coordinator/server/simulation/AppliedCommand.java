@@ -24,19 +24,19 @@ import java.util.stream.Stream;
  * One command of a committed entry, or the deadlines that its time reaches: the state before, the command, its result,
  * and the state after.
  *
- * @param stampMillis the entry's timestamp
+ * @param timestampMillis the entry's timestamp
  * @param entry the entry that it is a part of
  * @param processed the command and its result; empty for the entry's time
  * @param checkInResult the response to an instance, if there is one
- * @param speaker the instance that sent the command, as far as the state knows it; empty if it wasn't an instance
+ * @param sender the instance that sent the command, as far as the state knows it; empty if it wasn't an instance
  */
 record AppliedCommand(
         long index,
-        long stampMillis,
+        long timestampMillis,
         SimulatedLogEntry entry,
         Optional<ProcessedCommand> processed,
         Optional<CommandResult.CheckInResult> checkInResult,
-        Optional<Speaker> speaker,
+        Optional<Sender> sender,
         List<Change> changes,
         StateSnapshot before,
         StateSnapshot after,
@@ -45,7 +45,7 @@ record AppliedCommand(
     /** A command and its result. */
     record ProcessedCommand(Command command, CommandResult commandResult) {
 
-        private Optional<CommandResult.CheckInResult> answer() {
+        private Optional<CommandResult.CheckInResult> checkInResult() {
             return commandResult instanceof CommandResult.CheckInResult checkInResult
                     ? Optional.of(checkInResult)
                     : Optional.empty();
@@ -66,8 +66,8 @@ record AppliedCommand(
                 entryTimestamp.time().millis(),
                 entry,
                 processed,
-                processed.flatMap(ProcessedCommand::answer),
-                processed.flatMap(each -> speaker(each.command(), before)),
+                processed.flatMap(ProcessedCommand::checkInResult),
+                processed.flatMap(each -> sender(each.command(), before)),
                 changes,
                 before,
                 machine.snapshot(),
@@ -80,18 +80,18 @@ record AppliedCommand(
 
     /** Whether instances were forgotten. Only time and operators do that, and they create none. */
     boolean forgetsInstances() {
-        return speaker.isEmpty() && instances(after) < instances(before);
+        return sender.isEmpty() && instances(after) < instances(before);
     }
 
-    private static int instances(StateSnapshot image) {
+    private static int instances(StateSnapshot snapshot) {
         int instances = 0;
-        for (PoolSnapshot pool : image.pools()) {
+        for (PoolSnapshot pool : snapshot.pools()) {
             instances += pool.instances().size();
         }
         return instances;
     }
 
-    boolean isRefused() {
+    boolean isRejected() {
         return processed
                 .map(ProcessedCommand::commandResult)
                 .filter(CommandResult.Rejected.class::isInstance)
@@ -102,13 +102,13 @@ record AppliedCommand(
         return changes.isEmpty() ? Stream.empty() : changes.stream().filter(change -> change.kind() == kind);
     }
 
-    private static Optional<Speaker> speaker(Command command, StateSnapshot before) {
+    private static Optional<Sender> sender(Command command, StateSnapshot before) {
         if (command instanceof Command.CheckIn in) {
-            return Optional.of(new Speaker(
-                    in.pool(), in.instance(), in.incarnation(), in.seq(), in.reportedEpoch(), in.release()));
+            return Optional.of(
+                    new Sender(in.pool(), in.instance(), in.incarnation(), in.seq(), in.reportedEpoch(), in.release()));
         }
         if (command instanceof Command.Leave leave) {
-            return Optional.of(new Speaker(
+            return Optional.of(new Sender(
                     leave.pool(),
                     leave.instance(),
                     leave.incarnation(),
@@ -121,7 +121,7 @@ record AppliedCommand(
                 for (InstanceSnapshot instance : pool.instances()) {
                     if (instance.renewalHandle().equals(renewal.renewalHandle())
                             && !renewal.renewalHandle().equals(RenewalHandle.NONE)) {
-                        return Optional.of(new Speaker(
+                        return Optional.of(new Sender(
                                 pool.name(),
                                 instance.id(),
                                 instance.incarnation(),
@@ -136,7 +136,7 @@ record AppliedCommand(
     }
 
     /** Sender of a request: an instance, its run and its sequence number. */
-    record Speaker(
+    record Sender(
             PoolName pool,
             InstanceId instance,
             IncarnationId incarnationId,
@@ -152,8 +152,8 @@ record AppliedCommand(
     /** One run of one instance of one pool. */
     record Run(PoolName pool, InstanceId instance, IncarnationId incarnationId) {}
 
-    static Optional<PoolSnapshot> pool(StateSnapshot image, PoolName name) {
-        for (PoolSnapshot pool : image.pools()) {
+    static Optional<PoolSnapshot> pool(StateSnapshot snapshot, PoolName name) {
+        for (PoolSnapshot pool : snapshot.pools()) {
             if (pool.name().equals(name)) {
                 return Optional.of(pool);
             }
@@ -161,8 +161,8 @@ record AppliedCommand(
         return Optional.empty();
     }
 
-    static Optional<InstanceSnapshot> instance(StateSnapshot image, PoolName name, InstanceId id) {
-        return pool(image, name).flatMap(pool -> instance(pool, id));
+    static Optional<InstanceSnapshot> instance(StateSnapshot snapshot, PoolName name, InstanceId id) {
+        return pool(snapshot, name).flatMap(pool -> instance(pool, id));
     }
 
     static Optional<InstanceSnapshot> instance(PoolSnapshot pool, InstanceId id) {
@@ -184,7 +184,7 @@ record AppliedCommand(
                 : Optional.empty();
     }
 
-    static Optional<LeaseState.Held> held(StateSnapshot image, PoolName name) {
-        return pool(image, name).flatMap(AppliedCommand::held);
+    static Optional<LeaseState.Held> held(StateSnapshot snapshot, PoolName name) {
+        return pool(snapshot, name).flatMap(AppliedCommand::held);
     }
 }

@@ -6,12 +6,13 @@ import java.util.List;
 final class AtMostOnePrimary implements Rule {
 
     /** @param others all clients that hold a valid lease at this moment, in any pool */
-    void check(LocalLeases.Belief one, List<LocalLeases.Belief> others, long nowNanos) {
-        for (LocalLeases.Belief other : others) {
-            if (other.who().pool().equals(one.who().pool()) && other.who().countsApartFrom(one.who())) {
+    void check(LocalLeases.LocalLease one, List<LocalLeases.LocalLease> others, long nowNanos) {
+        for (LocalLeases.LocalLease other : others) {
+            if (other.holder().pool().equals(one.holder().pool())
+                    && other.holder().isRivalOf(one.holder())) {
                 throw broken(
-                        one.who().pool(),
-                        one.who() + " holds epoch " + one.epoch() + ", and " + other.who()
+                        one.holder().pool(),
+                        one.holder() + " holds epoch " + one.epoch() + ", and " + other.holder()
                                 + " holds epoch " + other.epoch() + " for another "
                                 + (other.untilNanos() - nowNanos) / 1e6 + " ms");
             }

@@ -22,14 +22,14 @@ final class ChangesAreTheSameEverywhere implements ChangeListener {
     /** Called by the leader, which has applied the entry; so the reference log has it. */
     @Override
     public void announced(long logIndex, List<Change> changes) {
-        simulationContext.referenceLog().includes(simulatedNode.toString(), logIndex, changes);
-        cluster.hear(new AppliedChanges(simulatedNode, changes));
+        simulationContext.referenceLog().checkAnnounced(simulatedNode.toString(), logIndex, changes);
+        cluster.publish(new AppliedChanges(simulatedNode, changes));
     }
 
     @Override
     public void applied(long logIndex, List<Change> made) {
         changes = made;
-        cluster.hear(new AppliedChanges(simulatedNode, made));
+        cluster.publish(new AppliedChanges(simulatedNode, made));
     }
 
     /** Called for every entry, so that missing changes are found. */
@@ -37,11 +37,11 @@ final class ChangesAreTheSameEverywhere implements ChangeListener {
     public void commandsCompleted(long logIndex, List<CommandResult> commandResults) {
         List<Change> made = changes;
         changes = List.of();
-        simulationContext.referenceLog().agrees(simulatedNode.toString(), logIndex, commandResults, made);
+        simulationContext.referenceLog().checkAgreement(simulatedNode.toString(), logIndex, commandResults, made);
     }
 
     @Override
     public void stateReplaced(long logIndex) {
-        simulationContext.runNarrative().tell(() -> simulatedNode + " has the state at entry " + logIndex);
+        simulationContext.runNarrative().add(() -> simulatedNode + " has the state at entry " + logIndex);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Cluster of simulated nodes and the network between them. */
 final class Cluster {
 
-    private static final long WATCH_MILLIS = 50;
+    private static final long TICK_MILLIS = 50;
 
     private final SimulationContext simulationContext;
     private final SeededRandom seededRandom;
@@ -21,13 +21,13 @@ final class Cluster {
     private final long[] slowNanos;
     private ChangeSubscriber subscriber = change -> {};
     private boolean refusing;
-    private int reborn;
+    private int clusterNumber;
     private boolean lost;
 
-    /** Receives the changes that a node applied: the clients connected to it. */
+    /** Receiver of the changes that a node applied, for the clients connected to that node. */
     @FunctionalInterface
     interface ChangeSubscriber {
-        void hear(AppliedChanges appliedChanges);
+        void publish(AppliedChanges appliedChanges);
     }
 
     Cluster(SimulationContext simulationContext, SeededRandom seededRandom) {
@@ -38,13 +38,13 @@ final class Cluster {
         this.slowNanos = new long[size];
         for (int i = 0; i < size; i++) {
             long rate = seededRandom.between(
-                    -simulationContext.runPlan().mostOffPpm(),
-                    simulationContext.runPlan().mostOffPpm());
+                    -simulationContext.runPlan().maxDriftPpm(),
+                    simulationContext.runPlan().maxDriftPpm());
             if (seededRandom.percent(40)) {
-                rate = simulationContext.runPlan().mostOffPpm();
+                rate = simulationContext.runPlan().maxDriftPpm();
             }
-            if (Math.abs(rate) * 2 > simulationContext.runPlan().mostOffPpm()) {
-                simulationContext.coverageReport().saw(CoverageItem.CLOCKS_OFF);
+            if (Math.abs(rate) * 2 > simulationContext.runPlan().maxDriftPpm()) {
+                simulationContext.coverageReport().count(CoverageItem.CLOCKS_DRIFTING);
             }
             DriftingClock clock =
                     new DriftingClock(simulationContext.simulatedTime(), seededRandom.between(0, 1L << 40), rate);
@@ -55,11 +55,11 @@ final class Cluster {
     void start(ChangeSubscriber newSubscriber) {
         subscriber = newSubscriber;
         simulatedNodes.forEach(SimulatedNode::boot);
-        watch();
+        tick();
     }
 
-    void hear(AppliedChanges appliedChanges) {
-        subscriber.hear(appliedChanges);
+    void publish(AppliedChanges appliedChanges) {
+        subscriber.publish(appliedChanges);
     }
 
     /** All nodes die at the same moment, and none returns with its data. */
@@ -73,22 +73,22 @@ final class Cluster {
     }
 
     /** Starts another cluster on the same machines: each node has only that state. */
-    void begin(SimulatedLogEntry first, byte[] image) {
+    void begin(SimulatedLogEntry first, byte[] snapshot) {
         lost = false;
-        reborn++;
+        clusterNumber++;
         for (SimulatedNode simulatedNode : simulatedNodes) {
-            simulatedNode.disk().startNewLog(first, image);
+            simulatedNode.disk().startNewLog(first, snapshot);
             simulatedNode.boot();
         }
     }
 
-    private void watch() {
+    private void tick() {
         simulatedNodes.forEach(simulatedNode -> {
             if (simulatedNode.isWorking()) {
-                simulatedNode.log().watch();
+                simulatedNode.log().tick();
             }
         });
-        simulationContext.simulatedTime().inMillis(WATCH_MILLIS, this::watch);
+        simulationContext.simulatedTime().inMillis(TICK_MILLIS, this::tick);
     }
 
     List<SimulatedNode> nodes() {
@@ -109,9 +109,9 @@ final class Cluster {
                 .findFirst();
     }
 
-    void serves(SimulatedNode simulatedNode, int generation, PeerRequestHandler service) {
+    void setService(SimulatedNode simulatedNode, int generation, PeerRequestHandler service) {
         services.put(simulatedNode, service);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " runs, for the " + generation + ". time");
+        simulationContext.runNarrative().add(() -> simulatedNode + " runs, for the " + generation + ". time");
     }
 
     PeerRequestHandler service(SimulatedNode simulatedNode) {
@@ -119,18 +119,18 @@ final class Cluster {
     }
 
     /** Delivers a consensus message, or loses it if the receiver can't be reached. */
-    void carry(SimulatedNode from, SimulatedNode to, Runnable message) {
-        int sentIn = reborn;
+    void deliver(SimulatedNode from, SimulatedNode to, Runnable message) {
+        int sentIn = clusterNumber;
         simulationContext.simulatedTime().in(delay(from, to), () -> {
-            if (sentIn == reborn && areLinked(from, to) && to.isUp()) {
+            if (sentIn == clusterNumber && areLinked(from, to) && to.isUp()) {
                 to.whenAwake(message);
             }
         });
     }
 
     long delay(SimulatedNode from, SimulatedNode to) {
-        long most = 1 + simulationContext.runPlan().delayMillis() * SimulatedTime.MILLI / 4;
-        return seededRandom.between(most / 10, most) + slowNanos[from.number()] + slowNanos[to.number()];
+        long max = 1 + simulationContext.runPlan().delayMillis() * SimulatedTime.MILLI / 4;
+        return seededRandom.between(max / 10, max) + slowNanos[from.number()] + slowNanos[to.number()];
     }
 
     long applyDelay(SimulatedNode simulatedNode) {
@@ -139,19 +139,19 @@ final class Cluster {
 
     /** Number of the cluster: messages between nodes never get from one cluster to the next. */
     int number() {
-        return reborn;
+        return clusterNumber;
     }
 
     boolean areLinked(SimulatedNode one, SimulatedNode other) {
         return !cut[one.number()][other.number()] && !cut[other.number()][one.number()];
     }
 
-    boolean isInReach(SimulatedNode from, SimulatedNode other) {
+    boolean canReach(SimulatedNode from, SimulatedNode other) {
         return other.isWorking() && areLinked(from, other);
     }
 
     boolean isRefusingEntries(SimulatedNode simulatedNode) {
-        return refusing && simulatedNode.chance().percent(30);
+        return refusing && simulatedNode.random().percent(30);
     }
 
     void refuse(boolean refuses) {

@@ -21,7 +21,7 @@ final class ClusterFaults {
 
     void start() {
         over = false;
-        simulationContext.simulatedTime().inMillis(seededRandom.between(100, 800), this::strike);
+        simulationContext.simulatedTime().inMillis(seededRandom.between(100, 800), this::inject);
     }
 
     void end() {
@@ -29,11 +29,11 @@ final class ClusterFaults {
         cluster.heal();
     }
 
-    private void strike() {
+    private void inject() {
         if (over) {
             return;
         }
-        if (seededRandom.perMille(simulationContext.runPlan().trouble())) {
+        if (seededRandom.perMille(simulationContext.runPlan().faultsPerMille())) {
             SimulatedNode simulatedNode =
                     seededRandom.percent(50) ? cluster.leader().orElse(anyNode()) : anyNode();
             switch (seededRandom.below(9)) {
@@ -47,7 +47,7 @@ final class ClusterFaults {
                 default -> refuse();
             }
         }
-        simulationContext.simulatedTime().inMillis(seededRandom.between(100, 800), this::strike);
+        simulationContext.simulatedTime().inMillis(seededRandom.between(100, 800), this::inject);
     }
 
     private SimulatedNode anyNode() {
@@ -59,8 +59,8 @@ final class ClusterFaults {
         if (!simulatedNode.isUp()) {
             return;
         }
-        simulationContext.coverageReport().saw(CoverageItem.NODE_CRASHES);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " crashes");
+        simulationContext.coverageReport().count(CoverageItem.NODE_CRASHES);
+        simulationContext.runNarrative().add(() -> simulatedNode + " crashes");
         simulatedNode.crash();
         simulationContext.simulatedTime().inMillis(seededRandom.between(50, 3_000), () -> {
             if (!simulatedNode.isUp() && !cluster.isLost()) {
@@ -71,14 +71,14 @@ final class ClusterFaults {
 
     private void pause(SimulatedNode simulatedNode) {
         long millis = seededRandom.between(50, MAX_PAUSE_MILLIS);
-        simulationContext.coverageReport().saw(CoverageItem.NODE_PAUSES);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " is suspended for " + millis + " ms");
+        simulationContext.coverageReport().count(CoverageItem.NODE_PAUSES);
+        simulationContext.runNarrative().add(() -> simulatedNode + " is suspended for " + millis + " ms");
         simulatedNode.pause(millis * SimulatedTime.MILLI, seededRandom.percent(40));
     }
 
     private void partition(SimulatedNode simulatedNode) {
-        simulationContext.coverageReport().saw(CoverageItem.NODE_PARTITIONS);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " is cut off");
+        simulationContext.coverageReport().count(CoverageItem.NODE_PARTITIONS);
+        simulationContext.runNarrative().add(() -> simulatedNode + " is cut off");
         boolean wholly = seededRandom.percent(70);
         for (SimulatedNode other : cluster.nodes()) {
             if (other != simulatedNode && (wholly || seededRandom.percent(50))) {
@@ -100,15 +100,15 @@ final class ClusterFaults {
     private void handOver() {
         SimulatedNode simulatedNode = anyNode();
         if (simulatedNode.isWorking()) {
-            simulatedNode.log().stand(true);
+            simulatedNode.log().startElection(true);
         }
     }
 
     /** Delays all links at once, for longer than a timestamp may be ahead. */
     private void stallQuorum() {
         long millis = seededRandom.between(300, 3_500);
-        simulationContext.coverageReport().saw(CoverageItem.QUORUM_STALLS);
-        simulationContext.runNarrative().tell(() -> "no two nodes can reach each other for " + millis + " ms");
+        simulationContext.coverageReport().count(CoverageItem.QUORUM_STALLS);
+        simulationContext.runNarrative().add(() -> "no two nodes can reach each other for " + millis + " ms");
         for (SimulatedNode one : cluster.nodes()) {
             for (SimulatedNode other : cluster.nodes()) {
                 cluster.cut(one, other, true);
@@ -119,10 +119,10 @@ final class ClusterFaults {
 
     /** Off by seconds, as with synchronized clocks, or by far, so that scheduled switchovers come too late. */
     private void setClock(SimulatedNode simulatedNode) {
-        long most = seededRandom.percent(60) ? 5_000 : FAR_OFF_MILLIS;
-        long millis = seededRandom.between(-most, most);
-        simulationContext.coverageReport().saw(CoverageItem.WALL_CLOCKS_SET);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " has its wall clock set " + millis + " ms off");
+        long max = seededRandom.percent(60) ? 5_000 : FAR_OFF_MILLIS;
+        long millis = seededRandom.between(-max, max);
+        simulationContext.coverageReport().count(CoverageItem.WALL_CLOCKS_SET);
+        simulationContext.runNarrative().add(() -> simulatedNode + " has its wall clock set " + millis + " ms off");
         simulatedNode.setWallClock(millis);
     }
 

@@ -14,8 +14,8 @@ import java.util.List;
 final class ClusterLoss {
 
     private static final int MAX_ATTEMPTS = 30;
-    private static final int MAX_NIGHTS = 40;
-    private static final long NIGHT_MILLIS = 15_000;
+    private static final int MAX_SUSPENSIONS = 40;
+    private static final long QUIET_MARGIN_MILLIS = 15_000;
     private static final long HOUR_MILLIS = 3_600_000;
 
     private final SimulationContext simulationContext;
@@ -38,116 +38,116 @@ final class ClusterLoss {
     }
 
     /** @param index the last entry that the state contains */
-    private record Kept(SimulatedNode simulatedNode, long index, StateSnapshot state) {}
+    private record KeptState(SimulatedNode simulatedNode, long index, StateSnapshot state) {}
 
-    /** Loses the cluster and starts another one. */
-    void strike() {
+    /** Destroys the cluster and starts a recovered one. */
+    void inject() {
         boolean evicts = seededRandom.percent(50);
         if (evicts) {
             operators.evictPrimaries();
             pass(simulationContext.runPlan().intervalMillis() / 2);
         }
-        Kept kept = keeps(evicts ? 60 : 20);
-        prolong();
+        KeptState kept = chooseKeptState(evicts ? 60 : 20);
+        maybeExtendLeases();
         boolean unsafe = simulationContext.runPlan().loss() == RunPlan.Loss.UNSAFE;
         simulationContext
                 .runNarrative()
-                .tell(() -> "all nodes are lost; what is left is the state of " + kept.simulatedNode + " at entry "
-                        + kept.index);
+                .add(() -> "all nodes are lost, except the state of " + kept.simulatedNode + " at entry " + kept.index);
         cluster.collapse();
         simulationContext
                 .coverageReport()
-                .saw(
+                .count(
                         CoverageItem.DECISIONS_FORGOTTEN,
                         simulationContext.referenceLog().size() - kept.index);
         if (unsafe) {
             simulatedInstances.alive().toList().forEach(SimulatedClient::kill);
         } else if (seededRandom.percent(50)) {
-            leaveBehind();
+            disconnectHolders();
         }
         pass(seededRandom.between(100, 4_000));
         begin(kept, recovered(kept, unsafe), unsafe);
     }
 
     /**
-     * A backup from before the first entry, an earlier one, the last one, or the current state of a node, with these
-     * chances in percent.
+     * Chooses the state that is left: a backup from before the first entry, an earlier one, the last one, or the
+     * current state of a node. {@code now} is the probability of the current state, in percent.
      */
-    private Kept keeps(int now) {
+    private KeptState chooseKeptState(int now) {
         List<SimulatedNode> simulatedNodes = cluster.nodes();
         SimulatedNode simulatedNode = simulatedNodes.get(seededRandom.below(simulatedNodes.size()));
         int roll = seededRandom.below(100);
         if (roll < 8) {
-            return new Kept(simulatedNode, 0, new LeaseStateMachine().snapshot());
+            return new KeptState(simulatedNode, 0, new LeaseStateMachine().snapshot());
         }
         if (roll < 8 + now && simulatedNode.isUp() && simulatedNode.log().applied() > 0) {
-            return new Kept(simulatedNode, simulatedNode.log().applied(), ReferenceLog.read(simulatedNode.image()));
+            return new KeptState(
+                    simulatedNode, simulatedNode.log().applied(), ReferenceLog.read(simulatedNode.snapshot()));
         }
         if (roll < 50 + now / 2) {
             long index = Math.max(
                     1, simulationContext.referenceLog().size() - seededRandom.between(1, ReplicaComparison.RECENT - 1));
-            return new Kept(
+            return new KeptState(
                     simulatedNode,
                     index,
-                    simulationContext.referenceLog().agreement().recent(index));
+                    simulationContext.referenceLog().replicaComparison().recent(index));
         }
         return simulatedNode.disk().snapshotIndex() > 0
-                ? new Kept(
+                ? new KeptState(
                         simulatedNode,
                         simulatedNode.disk().snapshotIndex(),
                         ReferenceLog.read(simulatedNode.disk().snapshot()))
-                : new Kept(simulatedNode, 0, new LeaseStateMachine().snapshot());
+                : new KeptState(simulatedNode, 0, new LeaseStateMachine().snapshot());
     }
 
     /** In some runs, leases have been extended to hours, and the kept state doesn't know it. */
-    private void prolong() {
+    private void maybeExtendLeases() {
         if (simulationContext.runPlan().loss() != RunPlan.Loss.UNSAFE && seededRandom.percent(60)) {
-            operators.lengthen();
+            operators.setLongestLease();
             pass(4 * simulationContext.runPlan().intervalMillis());
         }
     }
 
     /** The holder of a lease can't reach the new cluster, which would ask it to stop. */
-    private void leaveBehind() {
+    private void disconnectHolders() {
         simulatedInstances
                 .alive()
-                .filter(simulationContext.localLeases()::isBelieved)
+                .filter(simulationContext.localLeases()::isHolder)
                 .forEach(simulatedClient -> {
                     simulatedClient.link().cutUntilNanos = Long.MAX_VALUE;
-                    if (simulationContext.localLeases().restNanos(simulatedClient)
+                    if (simulationContext.localLeases().remainingNanos(simulatedClient)
                             > HOUR_MILLIS * SimulatedTime.MILLI) {
-                        simulationContext.coverageReport().saw(CoverageItem.LONG_BELIEFS);
+                        simulationContext.coverageReport().count(CoverageItem.LONG_LEASES_OF_LOST_CLUSTERS);
                     }
                 });
     }
 
     /** An operator whose wall clock is behind is rejected, corrects the clock, and tries again. */
-    private byte[] recovered(Kept kept, boolean unsafe) {
+    private byte[] recovered(KeptState kept, boolean unsafe) {
         List<Violation> why = List.of();
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            Recovery recovery = new Recovery(kept.simulatedNode.wallMillis(), 0, unsafe, OperatorAction.WHO);
+            Recovery recovery = new Recovery(kept.simulatedNode.wallMillis(), 0, unsafe, OperatorAction.REQUESTER);
             Recovery.RecoveryResult outcome = recovery.recover(kept.state);
             if (outcome instanceof Recovery.RecoveryResult.Recovered recovered) {
                 return ReferenceLog.bytes(recovered.snapshot());
             }
             why = ((Recovery.RecoveryResult.Unrecoverable) outcome).violations();
-            simulationContext.coverageReport().saw(CoverageItem.RECOVERIES_REFUSED);
+            simulationContext.coverageReport().count(CoverageItem.RECOVERIES_REJECTED);
             kept.simulatedNode.setWallClockAtLeast(kept.state.newestWallMillis());
             pass(2_000);
         }
         throw new RecoveriesSucceed().stillRejected(why);
     }
 
-    private void begin(Kept kept, byte[] image, boolean unsafe) {
+    private void begin(KeptState kept, byte[] snapshot, boolean unsafe) {
         simulationContext
                 .runNarrative()
-                .tell(() -> "a new cluster begins, recovered" + (unsafe ? " with unsafe-now" : ""));
-        simulationContext.coverageReport().saw(CoverageItem.RECOVERIES);
-        simulationContext.coverageReport().saw(CoverageItem.RECOVERIES_UNSAFE, unsafe ? 1 : 0);
+                .add(() -> "a new cluster begins, recovered" + (unsafe ? " with unsafe-now" : ""));
+        simulationContext.coverageReport().count(CoverageItem.RECOVERIES);
+        simulationContext.coverageReport().count(CoverageItem.RECOVERIES_UNSAFE, unsafe ? 1 : 0);
         SimulatedLogEntry first = new SimulatedLogEntry(1, new byte[0], simulationContext.now(), 0);
-        simulationContext.referenceLog().startNewLog(first, kept.index, kept.state, image, unsafe);
-        cluster.begin(first, image);
-        operators.settle();
+        simulationContext.referenceLog().startNewLog(first, kept.index, kept.state, snapshot, unsafe);
+        cluster.begin(first, snapshot);
+        operators.resetSettings();
         if (unsafe) {
             simulatedInstances.startAll();
         }
@@ -159,21 +159,21 @@ final class ClusterLoss {
      * @return false if an operator has ended the quiet time for every pool with {@code unsafe-now}: then nothing is due
      * and cluster time stands still
      */
-    boolean sleepThroughQuiet() {
+    boolean skipQuietTime() {
         long until = simulationContext.referenceLog().latest().quietUntil().millis();
-        operators.settle();
+        operators.resetSettings();
         pass(1_000);
-        for (int i = 0; i < MAX_NIGHTS; i++) {
+        for (int i = 0; i < MAX_SUSPENSIONS; i++) {
             if (simulationContext.referenceLog().latest().pools().stream()
                     .noneMatch(pool -> pool.leaseState() instanceof LeaseState.Quiet)) {
                 return false;
             }
             long left = until - simulationContext.referenceLog().latest().time().millis();
-            if (left < NIGHT_MILLIS) {
-                simulationContext.coverageReport().saw(CoverageItem.QUIETS_OVER);
+            if (left < QUIET_MARGIN_MILLIS) {
+                simulationContext.coverageReport().count(CoverageItem.QUIET_TIMES_ENDED);
                 return true;
             }
-            long millis = left - left / 20 - NIGHT_MILLIS / 2;
+            long millis = left - left / 20 - QUIET_MARGIN_MILLIS / 2;
             simulatedInstances
                     .alive()
                     .toList()

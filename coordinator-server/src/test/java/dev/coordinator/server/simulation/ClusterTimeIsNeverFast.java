@@ -8,27 +8,27 @@ package dev.coordinator.server.simulation;
 final class ClusterTimeIsNeverFast implements LogInvariant {
 
     private static final long MAX_AHEAD_MILLIS = 2_000;
-    private static final double FASTEST = 1 + RunPlan.MAX_OFF;
+    private static final double FASTEST = 1 + RunPlan.MAX_DRIFT;
 
-    private double mostBehindMillis = Double.NEGATIVE_INFINITY;
+    private double maxBehindMillis = Double.NEGATIVE_INFINITY;
 
     @Override
     public void check(AppliedCommand appliedCommand) {
         if (appliedCommand.processed().isPresent()) {
             return;
         }
-        long ahead =
-                appliedCommand.stampMillis() - appliedCommand.before().time().millis();
+        long ahead = appliedCommand.timestampMillis()
+                - appliedCommand.before().time().millis();
         if (ahead > MAX_AHEAD_MILLIS) {
             throw broken("a timestamp is " + ahead + " ms past the last one applied");
         }
         if (ahead < 0) {
             throw broken("a timestamp is " + -ahead + " ms before the last one applied");
         }
-        double behind = appliedCommand.entry().appendedNanos() / 1e6 * FASTEST - appliedCommand.stampMillis();
-        if (behind < mostBehindMillis - 1.001) {
-            throw broken("cluster time is too fast: " + (mostBehindMillis - behind) + " ms more went by than in truth");
+        double behind = appliedCommand.entry().appendedNanos() / 1e6 * FASTEST - appliedCommand.timestampMillis();
+        if (behind < maxBehindMillis - 1.001) {
+            throw broken("cluster time is too fast: " + (maxBehindMillis - behind) + " ms more went by than in truth");
         }
-        mostBehindMillis = Math.max(mostBehindMillis, behind);
+        maxBehindMillis = Math.max(maxBehindMillis, behind);
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Counts the events of a run. A run in which an event never happens proves nothing about it. */
 final class CoverageCounter {
 
-    private static final long CONTEST_MILLIS = 100;
+    private static final long DEADLINE_RACE_MILLIS = 100;
 
     private final CoverageReport coverageReport;
     private final LocalLeases localLeases;
@@ -32,8 +32,8 @@ final class CoverageCounter {
         this.localLeases = localLeases;
     }
 
-    void saw(AppliedCommand appliedCommand) {
-        appliedCommand.changes().forEach(this::saw);
+    void count(AppliedCommand appliedCommand) {
+        appliedCommand.changes().forEach(this::count);
         leaseStates(appliedCommand);
         appliedCommand
                 .processed()
@@ -48,19 +48,19 @@ final class CoverageCounter {
         if (appliedCommand.processed().isPresent()) {
             processed(appliedCommand, appliedCommand.processed().get().commandResult());
         } else {
-            coverageReport.saw(
+            coverageReport.count(
                     CoverageItem.INSTANCES_FORGOTTEN,
                     Math.max(
                             0,
                             instances(appliedCommand.before().pools())
                                     - instances(appliedCommand.after().pools())));
         }
-        appliedCommand.speaker().ifPresent(speaker -> {
-            Long deadline = lastDeadlines.get(speaker.run());
-            if (deadline != null && Math.abs(appliedCommand.now().millis() - deadline) <= CONTEST_MILLIS) {
-                coverageReport.saw(CoverageItem.CONTESTS);
-                coverageReport.saw(
-                        CoverageItem.CONTESTS_LOST, appliedCommand.now().millis() >= deadline ? 1 : 0);
+        appliedCommand.sender().ifPresent(sender -> {
+            Long deadline = lastDeadlines.get(sender.run());
+            if (deadline != null && Math.abs(appliedCommand.now().millis() - deadline) <= DEADLINE_RACE_MILLIS) {
+                coverageReport.count(CoverageItem.DEADLINE_RACES);
+                coverageReport.count(
+                        CoverageItem.DEADLINE_RACES_LOST, appliedCommand.now().millis() >= deadline ? 1 : 0);
             }
         });
     }
@@ -71,8 +71,8 @@ final class CoverageCounter {
         AppliedCommand.pool(appliedCommand.before(), pool)
                 .filter(before -> before.leaseState() instanceof LeaseState.Quiet)
                 .ifPresent(before -> {
-                    coverageReport.saw(CoverageItem.UNSAFE_MOVES);
-                    localLeases.excuse(pool.value(), appliedCommand.before().lastEpoch());
+                    coverageReport.count(CoverageItem.UNSAFE_MOVES);
+                    localLeases.exempt(pool.value(), appliedCommand.before().lastEpoch());
                 });
     }
 
@@ -92,20 +92,20 @@ final class CoverageCounter {
 
     private void processed(AppliedCommand appliedCommand, CommandResult commandResult) {
         if (commandResult instanceof CommandResult.Left) {
-            coverageReport.saw(CoverageItem.LEAVES);
+            coverageReport.count(CoverageItem.LEAVES);
         } else if (commandResult instanceof CommandResult.Rejected rejected
                 && rejected.reason() == RejectionReason.STALE_SEQUENCE) {
-            coverageReport.saw(CoverageItem.STALE_REFUSED);
+            coverageReport.count(CoverageItem.STALE_REJECTED);
         } else if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-            coverageReport.saw(
+            coverageReport.count(
                     CoverageItem.PROOFS_ASKED, checkInResult.reason() == RoleReason.PROVE_INCARNATION ? 1 : 0);
-            coverageReport.saw(CoverageItem.BOOTSTRAPS, checkInResult.reason() == RoleReason.BOOTSTRAPPING ? 1 : 0);
+            coverageReport.count(CoverageItem.BOOTSTRAPS, checkInResult.reason() == RoleReason.BOOTSTRAPPING ? 1 : 0);
             drained(appliedCommand, checkInResult);
         }
         evicted(appliedCommand);
         if (appliedCommand.processed().orElseThrow().command() instanceof Command.SetPoolSettings
                 && commandResult instanceof CommandResult.SettingsApplied) {
-            coverageReport.saw(CoverageItem.SETTINGS_CHANGED);
+            coverageReport.count(CoverageItem.SETTINGS_CHANGED);
         }
     }
 
@@ -114,7 +114,7 @@ final class CoverageCounter {
         if (checkInResult.role() == Role.DRAINING
                 && before.isPresent()
                 && !before.equals(AppliedCommand.held(appliedCommand.after(), checkInResult.pool()))) {
-            coverageReport.saw(CoverageItem.DRAINS_RENEWED);
+            coverageReport.count(CoverageItem.DRAINS_RENEWED);
         }
     }
 
@@ -122,13 +122,13 @@ final class CoverageCounter {
         if (appliedCommand.processed().orElseThrow().command() instanceof Command.Operate operate
                 && operate.operation() instanceof Operation.Evict evict
                 && evict.incarnation().isPresent()) {
-            coverageReport.saw(
+            coverageReport.count(
                     CoverageItem.EVICTIONS_NAMED,
                     appliedCommand.changes(ChangeKind.EVICTED).count());
-            coverageReport.saw(CoverageItem.EVICTIONS_REFUSED, appliedCommand.isRefused() ? 1 : 0);
-            coverageReport.saw(
+            coverageReport.count(CoverageItem.EVICTIONS_REJECTED, appliedCommand.isRejected() ? 1 : 0);
+            coverageReport.count(
                     CoverageItem.EVICTIONS_REPEATED,
-                    !appliedCommand.isRefused() && appliedCommand.changes().isEmpty() ? 1 : 0);
+                    !appliedCommand.isRejected() && appliedCommand.changes().isEmpty() ? 1 : 0);
         }
     }
 
@@ -139,12 +139,12 @@ final class CoverageCounter {
                             before.leaseState().getClass() == after.leaseState().getClass())
                     .isPresent();
             if (!same) {
-                coverageReport.saw(sight(after.leaseState()));
+                coverageReport.count(itemFor(after.leaseState()));
             }
         }
     }
 
-    private static CoverageItem sight(LeaseState leaseState) {
+    private static CoverageItem itemFor(LeaseState leaseState) {
         if (leaseState instanceof LeaseState.Bootstrapping) {
             return CoverageItem.POOLS_BOOTSTRAPPING;
         }
@@ -160,65 +160,65 @@ final class CoverageCounter {
         if (leaseState instanceof LeaseState.Draining) {
             return CoverageItem.POOLS_DRAINING;
         }
-        return leaseState instanceof LeaseState.Quiet ? CoverageItem.POOLS_QUIET : CoverageItem.POOLS_GONE;
+        return leaseState instanceof LeaseState.Quiet ? CoverageItem.POOLS_QUIET : CoverageItem.POOLS_DELETED;
     }
 
-    private void saw(Change change) {
+    private void count(Change change) {
         if (change.kind() == ChangeKind.VACATED && change.cause() == ChangeCause.UNSAFE_NOW) {
-            coverageReport.saw(CoverageItem.UNSAFE_MOVES);
-            localLeases.excuse(change.epoch());
+            coverageReport.count(CoverageItem.UNSAFE_MOVES);
+            localLeases.exempt(change.epoch());
         }
         switch (change.kind()) {
             case GRANTED -> granted(change);
             case DRAINING -> drained(change.cause());
             case DRAIN_CALLED_OFF -> {
-                coverageReport.saw(CoverageItem.DRAINS_CALLED_OFF);
-                coverageReport.saw(CoverageItem.HANDOVERS_TIMED_OUT, change.cause() == ChangeCause.TIMED_OUT ? 1 : 0);
+                coverageReport.count(CoverageItem.DRAINS_CANCELLED);
+                coverageReport.count(CoverageItem.HANDOVERS_TIMED_OUT, change.cause() == ChangeCause.TIMED_OUT ? 1 : 0);
             }
-            case DUAL_CLAIM -> coverageReport.saw(CoverageItem.DUAL_CLAIMS);
-            case SEAT_TAKEN -> coverageReport.saw(CoverageItem.INSTANCES_TAKEN_OVER);
-            case DUPLICATE_ID -> coverageReport.saw(CoverageItem.DUPLICATES);
-            case PAUSED -> coverageReport.saw(CoverageItem.PAUSES);
-            case CORDONED -> coverageReport.saw(CoverageItem.CORDONS);
-            case EVICTED -> coverageReport.saw(CoverageItem.EVICTIONS);
-            case SWITCHOVER_SCHEDULED -> coverageReport.saw(CoverageItem.SCHEDULED);
-            case SWITCHOVER_BEGUN -> coverageReport.saw(CoverageItem.SCHEDULED_BEGUN);
+            case DUAL_CLAIM -> coverageReport.count(CoverageItem.DUAL_CLAIMS);
+            case SEAT_TAKEN -> coverageReport.count(CoverageItem.INSTANCES_TAKEN_OVER);
+            case DUPLICATE_ID -> coverageReport.count(CoverageItem.DUPLICATES);
+            case PAUSED -> coverageReport.count(CoverageItem.PAUSES);
+            case CORDONED -> coverageReport.count(CoverageItem.CORDONS);
+            case EVICTED -> coverageReport.count(CoverageItem.EVICTIONS);
+            case SWITCHOVER_SCHEDULED -> coverageReport.count(CoverageItem.SCHEDULED);
+            case SWITCHOVER_BEGUN -> coverageReport.count(CoverageItem.SCHEDULED_BEGUN);
             case SWITCHOVER_DROPPED -> {
-                coverageReport.saw(CoverageItem.SCHEDULED_DROPPED);
-                coverageReport.saw(CoverageItem.SCHEDULED_TOO_LATE, change.cause() == ChangeCause.TOO_LATE ? 1 : 0);
+                coverageReport.count(CoverageItem.SCHEDULED_DROPPED);
+                coverageReport.count(CoverageItem.SCHEDULED_TOO_LATE, change.cause() == ChangeCause.TOO_LATE ? 1 : 0);
             }
-            case POOL_DELETED -> coverageReport.saw(CoverageItem.DELETIONS);
-            case POOL_REMOVED -> coverageReport.saw(CoverageItem.POOLS_REMOVED);
-            case VACATED, DESIGNATED -> saw(change.cause());
+            case POOL_DELETED -> coverageReport.count(CoverageItem.DELETIONS);
+            case POOL_REMOVED -> coverageReport.count(CoverageItem.POOLS_REMOVED);
+            case VACATED, DESIGNATED -> count(change.cause());
             default -> {}
         }
     }
 
     private void granted(Change change) {
-        coverageReport.saw(CoverageItem.GRANTS);
-        coverageReport.saw(
+        coverageReport.count(CoverageItem.GRANTS);
+        coverageReport.count(
                 CoverageItem.HANDOVERS,
                 change.cause() == ChangeCause.SWITCHOVER || change.cause() == ChangeCause.FAILBACK ? 1 : 0);
     }
 
     private void drained(ChangeCause cause) {
-        coverageReport.saw(CoverageItem.DRAINS);
+        coverageReport.count(CoverageItem.DRAINS);
         switch (cause) {
-            case SWITCHOVER -> coverageReport.saw(CoverageItem.SWITCHOVERS);
-            case FAILBACK -> coverageReport.saw(CoverageItem.FAILBACKS);
-            case FAILOVER -> coverageReport.saw(CoverageItem.FAILOVERS);
-            case EVICTED -> coverageReport.saw(CoverageItem.PRIMARIES_EVICTED);
+            case SWITCHOVER -> coverageReport.count(CoverageItem.SWITCHOVERS);
+            case FAILBACK -> coverageReport.count(CoverageItem.FAILBACKS);
+            case FAILOVER -> coverageReport.count(CoverageItem.FAILOVERS);
+            case EVICTED -> coverageReport.count(CoverageItem.PRIMARIES_EVICTED);
             default -> {}
         }
     }
 
-    private void saw(ChangeCause cause) {
+    private void count(ChangeCause cause) {
         switch (cause) {
-            case EXPIRED -> coverageReport.saw(CoverageItem.EXPIRIES);
-            case RELEASED -> coverageReport.saw(CoverageItem.RELEASES);
-            case SUPERSEDED -> coverageReport.saw(CoverageItem.LEASES_SUPERSEDED);
-            case ANSWER_LOST -> coverageReport.saw(CoverageItem.ANSWERS_LOST);
-            case NO_SHOW -> coverageReport.saw(CoverageItem.NO_SHOWS);
+            case EXPIRED -> coverageReport.count(CoverageItem.EXPIRIES);
+            case RELEASED -> coverageReport.count(CoverageItem.RELEASES);
+            case SUPERSEDED -> coverageReport.count(CoverageItem.LEASES_SUPERSEDED);
+            case ANSWER_LOST -> coverageReport.count(CoverageItem.RESPONSES_LOST);
+            case NO_SHOW -> coverageReport.count(CoverageItem.NO_SHOWS);
             default -> {}
         }
     }

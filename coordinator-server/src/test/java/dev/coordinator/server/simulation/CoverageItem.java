@@ -5,7 +5,7 @@ enum CoverageItem {
     CHECK_INS("check-ins sent"),
     ENTRIES("entries committed"),
     COMMANDS("commands decided"),
-    ANSWERS("responses received"),
+    RESPONSES("responses received"),
 
     ELECTIONS("leaders elected"),
     ENTRIES_LOST("entries appended and never committed"),
@@ -17,47 +17,47 @@ enum CoverageItem {
     QUORUM_STALLS("quorums stalled for over 2 s"),
     RESTARTS_FROM_SNAPSHOT("nodes restarted from a snapshot"),
     SNAPSHOTS_INSTALLED("snapshots sent to a node that lagged"),
-    LED("states compared on the node that led"),
-    FOLLOWED("states compared on a node that followed"),
-    REPLAYED("commands decided again from a snapshot on"),
+    COMPARED_ON_LEADERS("states compared on the node that led"),
+    COMPARED_ON_FOLLOWERS("states compared on a node that followed"),
+    REPLAYED("commands replayed after a snapshot"),
 
     RECOVERIES("clusters lost and recovered"),
-    RECOVERIES_REFUSED("recoveries refused, for the wall clock was behind"),
+    RECOVERIES_REJECTED("recoveries rejected because the wall clock was behind"),
     RECOVERIES_UNSAFE("recoveries that did not wait, all instances being stopped"),
     DECISIONS_FORGOTTEN("entries lost with a cluster"),
-    LONG_BELIEFS("primaries of a lost cluster that hold a lease for over an hour"),
-    QUIETS_OVER("quiet times that ended"),
+    LONG_LEASES_OF_LOST_CLUSTERS("primaries of a lost cluster that hold a lease for over an hour"),
+    QUIET_TIMES_ENDED("quiet times that ended"),
 
     READS("linearizable reads answered"),
     READS_OF_FOLLOWERS("of those, by a node that followed"),
     READS_FAILED("linearizable reads that failed"),
 
     MESSAGES_LOST("messages lost"),
-    MESSAGES_DOUBLED("messages doubled"),
+    MESSAGES_DUPLICATED("messages duplicated"),
     MESSAGES_LATE("messages delayed past later ones"),
 
-    PROGRAM_CRASHES("clients killed"),
-    PROGRAM_SUSPENSIONS("clients suspended"),
-    CLOCKS_OFF("clocks off by over half of what the margin allows"),
+    CLIENT_CRASHES("clients killed"),
+    CLIENT_SUSPENSIONS("clients suspended"),
+    CLOCKS_DRIFTING("clocks off by over half of what the margin allows"),
     SHARED_IDS("ids shared by two clients"),
     FALSE_REPORTS("false reports of an epoch"),
     SILENCED_HOLDERS("holders silenced up to their deadline"),
     OPERATOR_ACTIONS("operators' actions"),
 
-    POOLS_BOOTSTRAPPING("pools that came to be BOOTSTRAPPING"),
+    POOLS_BOOTSTRAPPING("pools that became BOOTSTRAPPING"),
     POOLS_VACANT("VACANT"),
     POOLS_DESIGNATED("DESIGNATED"),
     POOLS_HELD("HELD"),
     POOLS_DRAINING("DRAINING"),
-    POOLS_QUIET("QUIET, made in a cluster that was recovered"),
-    POOLS_GONE("DELETED"),
+    POOLS_QUIET("QUIET, created in a recovered cluster"),
+    POOLS_DELETED("DELETED"),
     GRANTS("epochs granted"),
     EXPIRIES("leases expired"),
-    CONTESTS("check-ins of a holder within 100 ms of its deadline"),
-    CONTESTS_LOST("of those, at or after the deadline"),
+    DEADLINE_RACES("check-ins of a holder within 100 ms of its deadline"),
+    DEADLINE_RACES_LOST("of those, at or after the deadline"),
     DRAINS("drains"),
     DRAINS_RENEWED("leases renewed during a drain"),
-    DRAINS_CALLED_OFF("drains cancelled"),
+    DRAINS_CANCELLED("drains cancelled"),
     SWITCHOVERS("switchovers requested"),
     FAILBACKS("handovers for a higher priority"),
     FAILOVERS("forced failovers"),
@@ -73,35 +73,35 @@ enum CoverageItem {
     EVICTIONS("runs evicted"),
     EVICTIONS_NAMED("of those, named by the operator"),
     EVICTIONS_REPEATED("evictions of a run that had ended already"),
-    EVICTIONS_REFUSED("evictions rejected because another run is current"),
+    EVICTIONS_REJECTED("evictions rejected because another run is current"),
     PRIMARIES_EVICTED("runs evicted that were primary"),
     DELETIONS("pools deleted"),
     DUPLICATES("duplicate ids diagnosed"),
     RELEASES("leases released"),
     LEASES_SUPERSEDED("leases ended by a successor that certified the holder dead"),
-    ANSWERS_LOST("leases ended because the response with the grant was lost"),
+    RESPONSES_LOST("leases ended because the response with the grant was lost"),
     LEAVES("instances left"),
     DUAL_CLAIMS("dual claims recorded"),
     INSTANCES_TAKEN_OVER("instances taken over by a proven new run"),
     PROOFS_ASKED("new runs asked to repeat a nonce"),
     NO_SHOWS("designated instances that did not check in"),
-    STALE_REFUSED("stale sequence numbers refused"),
+    STALE_REJECTED("stale sequence numbers rejected"),
     INSTANCES_FORGOTTEN("instances forgotten"),
     POOLS_REMOVED("pools removed"),
     SETTINGS_CHANGED("settings changed midway"),
     BOOTSTRAPS("bootstraps waited for"),
     FORECASTS("forecasts of a successor that came true in time"),
     FORECASTS_WITH_CHANGES("of those, with a change predicted before the lease ended"),
-    OUTAGES_OUTLASTED("primaries that kept their lease through an outage of the cluster"),
-    RESCUES("primaries killed in the stable phase and replaced in time");
+    OUTAGES_SURVIVED("primaries that kept their lease through an outage of the cluster"),
+    PRIMARIES_REPLACED("primaries killed in the stable phase and replaced in time");
 
-    private final String words;
+    private final String description;
 
-    CoverageItem(String words) {
-        this.words = words;
+    CoverageItem(String description) {
+        this.description = description;
     }
 
-    String words() {
-        return words;
+    String description() {
+        return description;
     }
 }

@@ -14,11 +14,11 @@ final class CoverageReport {
         private long times;
     }
 
-    void saw(CoverageItem coverageItem) {
-        saw(coverageItem, 1);
+    void count(CoverageItem coverageItem) {
+        count(coverageItem, 1);
     }
 
-    void saw(CoverageItem coverageItem, long times) {
+    void count(CoverageItem coverageItem, long times) {
         counts.computeIfAbsent(coverageItem, each -> new Count()).times += times;
     }
 
@@ -28,25 +28,25 @@ final class CoverageReport {
     }
 
     void add(CoverageReport other) {
-        other.counts.forEach((coverageItem, count) -> saw(coverageItem, count.times));
+        other.counts.forEach((coverageItem, count) -> count(coverageItem, count.times));
     }
 
     /** Items seen less often than that. */
-    List<CoverageItem> below(long least) {
-        List<CoverageItem> seldom = new ArrayList<>();
+    List<CoverageItem> below(long min) {
+        List<CoverageItem> rare = new ArrayList<>();
         for (CoverageItem coverageItem : CoverageItem.values()) {
-            if (of(coverageItem) < least) {
-                seldom.add(coverageItem);
+            if (of(coverageItem) < min) {
+                rare.add(coverageItem);
             }
         }
-        return seldom;
+        return rare;
     }
 
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
         for (CoverageItem coverageItem : CoverageItem.values()) {
-            text.append(String.format("%,15d  %s%n", of(coverageItem), coverageItem.words()));
+            text.append(String.format("%,15d  %s%n", of(coverageItem), coverageItem.description()));
         }
         return text.toString();
     }

@@ -29,16 +29,16 @@ final class DeadlinesNeverMoveEarlier implements LogInvariant {
 
     private void checkLonger(AppliedCommand appliedCommand, PoolSnapshot pool, LeaseState.Held now) {
         boolean byItsHolder = appliedCommand
-                .speaker()
-                .filter(speaker -> speaker.pool().equals(pool.name())
-                        && speaker.instance().equals(now.grant().primary())
-                        && speaker.incarnationId().equals(now.grant().incarnation())
-                        && !(speaker.reportedEpoch() instanceof ReportedEpoch.None)
-                        && !(speaker.reportedEpoch() instanceof ReportedEpoch.Claimed claimed
+                .sender()
+                .filter(sender -> sender.pool().equals(pool.name())
+                        && sender.instance().equals(now.grant().primary())
+                        && sender.incarnationId().equals(now.grant().incarnation())
+                        && !(sender.reportedEpoch() instanceof ReportedEpoch.None)
+                        && !(sender.reportedEpoch() instanceof ReportedEpoch.Claimed claimed
                                 && claimed.number() != now.grant().epoch().number()))
                 .isPresent();
         require(
-                byItsHolder && !appliedCommand.isRefused(),
+                byItsHolder && !appliedCommand.isRejected(),
                 pool.name(),
                 () -> "epoch " + now.grant().epoch() + " lasts longer, without a check-in of its holder");
         long ttl = pool.settingsOverrides().effective().leaseTtlMillis();

@@ -11,7 +11,7 @@ import java.util.Map;
 /** The name of a pool that was deleted with a live lease grants nothing until its deadline†. */
 final class DeletedNamesGrantNothing implements LogInvariant {
 
-    private final Map<PoolName, Long> buriedUntil = new HashMap<>();
+    private final Map<PoolName, Long> tombstoneUntil = new HashMap<>();
 
     @Override
     public void check(AppliedCommand appliedCommand) {
@@ -20,9 +20,9 @@ final class DeletedNamesGrantNothing implements LogInvariant {
             if (change.kind() == ChangeKind.POOL_DELETED) {
                 AppliedCommand.held(appliedCommand.before(), pool)
                         .map(LeaseState.Held::deadline)
-                        .ifPresent(deadline -> buriedUntil.put(pool, deadline.millis()));
+                        .ifPresent(deadline -> tombstoneUntil.put(pool, deadline.millis()));
             } else if (change.kind() == ChangeKind.DESIGNATED || change.kind() == ChangeKind.GRANTED) {
-                long until = buriedUntil.getOrDefault(pool, 0L);
+                long until = tombstoneUntil.getOrDefault(pool, 0L);
                 boolean unsafe = isUnsafe(appliedCommand);
                 require(
                         unsafe || appliedCommand.now().millis() >= until,

@@ -21,9 +21,9 @@ final class DishonestClient extends SimulatedClient {
     private long seq;
     private long nonce;
 
-    DishonestClient(Surroundings around, SimulatedMember simulatedMember) {
-        super(around, simulatedMember);
-        this.run = new IncarnationId(chance().nextLong() | 1);
+    DishonestClient(ClientEnvironment environment, SimulatedMember simulatedMember) {
+        super(environment, simulatedMember);
+        this.run = new IncarnationId(random().nextLong() | 1);
     }
 
     @Override
@@ -32,12 +32,12 @@ final class DishonestClient extends SimulatedClient {
     }
 
     private void checkIn() {
-        world().coverageReport().saw(CoverageItem.FALSE_REPORTS);
-        long last = world().referenceLog().latest().lastEpoch();
+        context().coverageReport().count(CoverageItem.FALSE_REPORTS);
+        long last = context().referenceLog().latest().lastEpoch();
         ReportedEpoch reportedEpoch =
-                chance().percent(25) ? ReportedEpoch.NONE : new ReportedEpoch.Claimed(foreign(last));
-        seq = Math.max(1, seq + chance().between(-1, 2));
-        if (chance().percent(4)) {
+                random().percent(25) ? ReportedEpoch.NONE : new ReportedEpoch.Claimed(foreign(last));
+        seq = Math.max(1, seq + random().between(-1, 2));
+        if (random().percent(4)) {
             submit(
                     seq,
                     new Command.Leave(
@@ -50,26 +50,26 @@ final class DishonestClient extends SimulatedClient {
                         new InstanceId(instance().id()),
                         run,
                         List.of(),
-                        chance().percent(80) ? nonce : chance().between(0, 5),
+                        random().percent(80) ? nonce : random().between(0, 5),
                         seq,
                         InstanceAttributes.DEFAULT.withPriority(instance().priority()),
-                        chance().percent(20) ? ReportedEpoch.UNSPECIFIED : reportedEpoch,
-                        chance().percent(10),
+                        random().percent(20) ? ReportedEpoch.UNSPECIFIED : reportedEpoch,
+                        random().percent(10),
                         true));
-        inMillis(chance().between(20, world().runPlan().intervalMillis()), this::checkIn);
+        inMillis(random().between(20, context().runPlan().intervalMillis()), this::checkIn);
     }
 
     /** A current epoch of another instance, an old one, or one that a recovery skipped. */
     private long foreign(long last) {
-        return switch (chance().below(5)) {
-            case 0 -> chance().between(1, 40);
-            case 1 -> chance().between(1, Math.max(1, last));
-            default -> Math.max(1, last + chance().between(-3, 2));
+        return switch (random().below(5)) {
+            case 0 -> random().between(1, 40);
+            case 1 -> random().between(1, Math.max(1, last));
+            default -> Math.max(1, last + random().between(-3, 2));
         };
     }
 
     @Override
-    void decided(long ofSeq, CommandResult commandResult) {
+    void completed(long ofSeq, CommandResult commandResult) {
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
             nonce = checkInResult.nonce();
         }
@@ -77,21 +77,21 @@ final class DishonestClient extends SimulatedClient {
 
     @Override
     void failed(long ofSeq, Optional<CommandFailure> commandFailure) {
-        moveOn();
+        switchNode();
     }
 
     @Override
     void nudged() {
-        // It ignores notifications.
+        // It ignores nudges.
     }
 
     @Override
-    boolean isWilling() {
+    boolean wantsLease() {
         return false;
     }
 
     @Override
-    boolean countsApartFrom(SimulatedClient other) {
+    boolean isRivalOf(SimulatedClient other) {
         return false;
     }
 

@@ -67,15 +67,15 @@ final class Disk {
     }
 
     /** Replaces everything with the first entry of another log and its initial state. */
-    void startNewLog(SimulatedLogEntry first, byte[] image) {
+    void startNewLog(SimulatedLogEntry first, byte[] snapshot) {
         entries.clear();
         entries.add(first);
         term = first.term();
-        keep(1, image);
+        keep(1, snapshot);
     }
 
-    void keep(long index, byte[] image) {
+    void keep(long index, byte[] snapshot) {
         snapshotIndex = index;
-        snapshot = image;
+        this.snapshot = snapshot;
     }
 }

@@ -15,22 +15,22 @@ final class EndedRunsStayEnded implements LogInvariant {
 
     @Override
     public void check(AppliedCommand appliedCommand) {
-        appliedCommand.speaker().filter(speaker -> gone.contains(speaker.run())).ifPresent(speaker -> {
-            if (AppliedCommand.instance(appliedCommand.before(), speaker.pool(), speaker.instance())
+        appliedCommand.sender().filter(sender -> gone.contains(sender.run())).ifPresent(sender -> {
+            if (AppliedCommand.instance(appliedCommand.before(), sender.pool(), sender.instance())
                     .isEmpty()) {
                 gone.removeIf(run ->
-                        run.pool().equals(speaker.pool()) && run.instance().equals(speaker.instance()));
+                        run.pool().equals(sender.pool()) && run.instance().equals(sender.instance()));
             }
         });
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult -> appliedCommand
-                        .speaker()
-                        .ifPresent(speaker -> require(
-                                !gone.contains(speaker.run()) || checkInResult.role() == Role.SUPERSEDED,
+                        .sender()
+                        .ifPresent(sender -> require(
+                                !gone.contains(sender.run()) || checkInResult.role() == Role.SUPERSEDED,
                                 checkInResult.pool(),
-                                () -> speaker.run() + " had ended and is " + checkInResult.role())));
-        if (appliedCommand.speaker().isPresent()) {
+                                () -> sender.run() + " had ended and is " + checkInResult.role())));
+        if (appliedCommand.sender().isPresent()) {
             remember(appliedCommand);
         } else if (appliedCommand.forgetsInstances()) {
             gone.removeIf(run -> AppliedCommand.instance(appliedCommand.after(), run.pool(), run.instance())
@@ -40,23 +40,23 @@ final class EndedRunsStayEnded implements LogInvariant {
 
     private void remember(AppliedCommand appliedCommand) {
         appliedCommand
-                .speaker()
-                .filter(speaker -> !speaker.incarnationId().isBare())
-                .ifPresent(speaker -> {
+                .sender()
+                .filter(sender -> !sender.incarnationId().isBare())
+                .ifPresent(sender -> {
                     if (appliedCommand.processed().orElseThrow().commandResult() instanceof CommandResult.Left) {
-                        gone.add(speaker.run());
+                        gone.add(sender.run());
                     }
-                    instance(appliedCommand.before(), speaker)
+                    instance(appliedCommand.before(), sender)
                             .filter(before -> !before.incarnation().isBare())
-                            .filter(before -> !instance(appliedCommand.after(), speaker)
+                            .filter(before -> !instance(appliedCommand.after(), sender)
                                     .map(InstanceSnapshot::incarnation)
                                     .equals(Optional.of(before.incarnation())))
                             .ifPresent(before -> gone.add(
-                                    new AppliedCommand.Run(speaker.pool(), speaker.instance(), before.incarnation())));
+                                    new AppliedCommand.Run(sender.pool(), sender.instance(), before.incarnation())));
                 });
     }
 
-    private static Optional<InstanceSnapshot> instance(StateSnapshot image, AppliedCommand.Speaker speaker) {
-        return AppliedCommand.instance(image, speaker.pool(), speaker.instance());
+    private static Optional<InstanceSnapshot> instance(StateSnapshot snapshot, AppliedCommand.Sender sender) {
+        return AppliedCommand.instance(snapshot, sender.pool(), sender.instance());
     }
 }

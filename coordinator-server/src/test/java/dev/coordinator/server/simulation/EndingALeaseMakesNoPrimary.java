@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class EndingALeaseMakesNoPrimary implements LogInvariant {
 
-    private static final Set<ChangeCause> BUT_FOR =
+    private static final Set<ChangeCause> EXCEPTIONS =
             EnumSet.of(ChangeCause.EXPIRED, ChangeCause.SUPERSEDED, ChangeCause.ANSWER_LOST);
 
     @Override
@@ -25,7 +25,7 @@ final class EndingALeaseMakesNoPrimary implements LogInvariant {
                                 .changes(ChangeKind.VACATED)
                                 .noneMatch(change -> change.pool().equals(checkInResult.pool())
                                         && change.epoch() != 0
-                                        && !BUT_FOR.contains(change.cause())),
+                                        && !EXCEPTIONS.contains(change.cause())),
                         checkInResult.pool(),
                         () -> checkInResult.instance() + " ends a lease and is answered PRIMARY"));
     }

@@ -12,8 +12,8 @@ final class EpochsOnlyRise implements LogInvariant {
     private long highest;
 
     @Override
-    public void recovered(RestoredCluster how) {
-        long lastEpoch = how.begun().lastEpoch();
+    public void recovered(RestoredCluster restored) {
+        long lastEpoch = restored.begun().lastEpoch();
         if (lastEpoch < highest) {
             throw broken("a recovery continues after epoch " + lastEpoch + ", and " + highest + " was granted");
         }

@@ -44,13 +44,13 @@ final class EventDescription {
         if (command instanceof Command.CheckIn in) {
             return in.instance() + " (run " + in.incarnation() + ") checks in, seq " + in.seq()
                     + (in.attributes().electable() ? "" : ", unelectable")
-                    + says(in.reportedEpoch())
+                    + epochClause(in.reportedEpoch())
                     + (in.release() ? ", releases" : "")
                     + (in.nonce() == 0 ? "" : ", echoes nonce " + in.nonce())
                     + (in.supersedes().isEmpty() ? "" : ", supersedes " + in.supersedes());
         }
         if (command instanceof Command.Renewal renewal) {
-            return who(renewal, state) + " renews, seq " + renewal.seq() + says(renewal.reportedEpoch());
+            return sender(renewal, state) + " renews, seq " + renewal.seq() + epochClause(renewal.reportedEpoch());
         }
         if (command instanceof Command.Leave leave) {
             return leave.instance() + " (run " + leave.incarnation() + ") leaves, seq " + leave.seq();
@@ -61,7 +61,7 @@ final class EventDescription {
         return command instanceof Command.Barrier ? "a client reads" : "an operator asks: " + command;
     }
 
-    private static String who(Command.Renewal renewal, StateSnapshot state) {
+    private static String sender(Command.Renewal renewal, StateSnapshot state) {
         for (PoolSnapshot pool : state.pools()) {
             for (InstanceSnapshot instance : pool.instances()) {
                 if (instance.renewalHandle().equals(renewal.renewalHandle())) {
@@ -72,7 +72,7 @@ final class EventDescription {
         return "the owner of handle " + renewal.renewalHandle().number();
     }
 
-    private static String says(ReportedEpoch reportedEpoch) {
+    private static String epochClause(ReportedEpoch reportedEpoch) {
         if (reportedEpoch instanceof ReportedEpoch.Claimed claimed) {
             return ", holds epoch " + claimed.number();
         }

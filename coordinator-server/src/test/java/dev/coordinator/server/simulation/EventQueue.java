@@ -67,9 +67,9 @@ final class EventQueue {
         put(to, nanos[from], orders[from], events[from]);
     }
 
-    private void put(int place, long at, long order, Runnable what) {
-        nanos[place] = at;
-        orders[place] = order;
-        events[place] = what;
+    private void put(int index, long at, long order, Runnable what) {
+        nanos[index] = at;
+        orders[index] = order;
+        events[index] = what;
     }
 }

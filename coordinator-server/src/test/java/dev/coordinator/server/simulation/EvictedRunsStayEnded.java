@@ -36,9 +36,9 @@ final class EvictedRunsStayEnded implements LogInvariant {
     }
 
     @Override
-    public void recovered(RestoredCluster how) {
-        evicted.values().removeIf(word -> word.index > how.keptUpTo());
-        evicted.replaceAll((run, word) -> word.recovered());
+    public void recovered(RestoredCluster restored) {
+        evicted.values().removeIf(eviction -> eviction.index > restored.keptUpTo());
+        evicted.replaceAll((run, eviction) -> eviction.recovered());
     }
 
     @Override
@@ -49,15 +49,15 @@ final class EvictedRunsStayEnded implements LogInvariant {
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult -> appliedCommand
-                        .speaker()
-                        .filter(speaker -> evicted.containsKey(speaker.run()))
-                        .ifPresent(speaker -> require(
+                        .sender()
+                        .filter(sender -> evicted.containsKey(sender.run()))
+                        .ifPresent(sender -> require(
                                 checkInResult.role() == Role.SUPERSEDED
-                                        || isAskedToStop(checkInResult, lease(speaker.run())),
+                                        || isAskedToStop(checkInResult, lease(sender.run())),
                                 checkInResult.pool(),
-                                () -> speaker.run() + " was evicted and is " + checkInResult.role() + " with "
+                                () -> sender.run() + " was evicted and is " + checkInResult.role() + " with "
                                         + checkInResult.validity())));
-        evicted.forEach((run, word) -> check(appliedCommand, run, word.lease));
+        evicted.forEach((run, eviction) -> check(appliedCommand, run, eviction.lease));
         appliedCommand
                 .processed()
                 .filter(processed -> processed.command() instanceof Command.Operate operate
@@ -101,24 +101,24 @@ final class EvictedRunsStayEnded implements LogInvariant {
     }
 
     private void processed(AppliedCommand appliedCommand, Command.Operate operate, CommandResult commandResult) {
-        Operation.Evict word = (Operation.Evict) operate.operation();
+        Operation.Evict evict = (Operation.Evict) operate.operation();
         Optional<InstanceSnapshot> instance =
-                AppliedCommand.instance(appliedCommand.before(), operate.pool(), word.instance());
-        boolean another = word.incarnation().isPresent()
-                && !instance.map(InstanceSnapshot::incarnation).equals(word.incarnation());
+                AppliedCommand.instance(appliedCommand.before(), operate.pool(), evict.instance());
+        boolean another = evict.incarnation().isPresent()
+                && !instance.map(InstanceSnapshot::incarnation).equals(evict.incarnation());
         require(
                 !another || appliedCommand.changes(ChangeKind.EVICTED).findAny().isEmpty(),
                 operate.pool(),
-                "run " + word.incarnation() + " was to be evicted, and another is");
+                "run " + evict.incarnation() + " was to be evicted, and another is");
         require(
                 !(commandResult instanceof CommandResult.Rejected rejected)
                         || rejected.reason() != RejectionReason.WRONG_INCARNATION
                         || !evicted.containsKey(new AppliedCommand.Run(
                                 operate.pool(),
-                                word.instance(),
-                                word.incarnation().orElseThrow())),
+                                evict.instance(),
+                                evict.incarnation().orElseThrow())),
                 operate.pool(),
-                "run " + word.incarnation() + " was evicted, and repeating it is rejected");
+                "run " + evict.incarnation() + " was evicted, and repeating it is rejected");
         if (commandResult instanceof CommandResult.OperationAccepted && !another) {
             instance.ifPresent(each ->
                     remember(appliedCommand, new AppliedCommand.Run(operate.pool(), each.id(), each.incarnation())));

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
  * primary included, are silent, and so are operators. Time advances in small steps: two deadlines between two log
  * entries are processed together, which can't be predicted.
  *
- * @param coming instances that were on time
+ * @param onTime instances that were on time
  */
-record ForecastAssumptions(Set<InstanceId> coming) {
+record ForecastAssumptions(Set<InstanceId> onTime) {
 
     ForecastAssumptions {
-        coming = Set.copyOf(coming);
+        onTime = Set.copyOf(onTime);
     }
 
     static ForecastAssumptions of(PoolSnapshot pool, ClusterTime now) {
@@ -40,8 +40,8 @@ record ForecastAssumptions(Set<InstanceId> coming) {
                 .collect(Collectors.toSet()));
     }
 
-    boolean isComing(InstanceId id) {
-        return coming.contains(id);
+    boolean isOnTime(InstanceId id) {
+        return onTime.contains(id);
     }
 
     /** Whether this step agrees with the assumptions. */
@@ -57,33 +57,35 @@ record ForecastAssumptions(Set<InstanceId> coming) {
         return areOnTime(after.get(), appliedCommand.now())
                 && !isTooLate
                 && (appliedCommand.processed().isPresent()
-                        ? isNoNews(appliedCommand, name, before.get(), after.get())
-                        : isOneMoment(before.get(), appliedCommand.before().time(), appliedCommand.now()));
+                        ? changesNothingRelevant(appliedCommand, name, before.get(), after.get())
+                        : hasAtMostOneDeadline(
+                                before.get(), appliedCommand.before().time(), appliedCommand.now()));
     }
 
     private boolean areOnTime(PoolSnapshot pool, ClusterTime now) {
         PoolSettings settings = pool.settingsOverrides().effective();
         for (InstanceSnapshot instance : pool.instances()) {
-            if (isComing(instance.id()) && !isFresh(settings, instance, now)) {
+            if (isOnTime(instance.id()) && !isFresh(settings, instance, now)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isNoNews(AppliedCommand appliedCommand, PoolName name, PoolSnapshot before, PoolSnapshot after) {
+    private boolean changesNothingRelevant(
+            AppliedCommand appliedCommand, PoolName name, PoolSnapshot before, PoolSnapshot after) {
         Command command = appliedCommand.processed().orElseThrow().command();
-        if (appliedCommand.isRefused()
+        if (appliedCommand.isRejected()
                 || !name.value().equals(EventDescription.pool(command, appliedCommand.before()))) {
             return true;
         }
         // An instance that reports an epoch doesn't want another.
-        boolean isOneWhoComes = appliedCommand
-                .speaker()
-                .filter(speaker -> isComing(speaker.instance()) && !speaker.release())
-                .filter(speaker -> !(speaker.reportedEpoch() instanceof ReportedEpoch.Claimed))
+        boolean isExpectedCheckIn = appliedCommand
+                .sender()
+                .filter(sender -> isOnTime(sender.instance()) && !sender.release())
+                .filter(sender -> !(sender.reportedEpoch() instanceof ReportedEpoch.Claimed))
                 .isPresent();
-        return isOneWhoComes
+        return isExpectedCheckIn
                 && !(command instanceof Command.Leave)
                 && instances(before).equals(instances(after));
     }
@@ -101,8 +103,8 @@ record ForecastAssumptions(Set<InstanceId> coming) {
                         instance.attributes(),
                         instance.renewalHandle(),
                         0,
-                        isComing(instance.id()) ? 0 : instance.lastCheckInMillis(),
-                        isComing(instance.id()) ? 0 : instance.nextCheckInMillis(),
+                        isOnTime(instance.id()) ? 0 : instance.lastCheckInMillis(),
+                        isOnTime(instance.id()) ? 0 : instance.nextCheckInMillis(),
                         instance.liveSinceMillis(),
                         instance.eligibleSinceMillis(),
                         instance.yieldsUntilMillis(),
@@ -129,7 +131,7 @@ record ForecastAssumptions(Set<InstanceId> coming) {
         return instance.nextCheckInMillis() + settings.checkInIntervalMillis() / 2 + 1;
     }
 
-    private boolean isOneMoment(PoolSnapshot pool, ClusterTime after, ClusterTime upTo) {
+    private boolean hasAtMostOneDeadline(PoolSnapshot pool, ClusterTime after, ClusterTime upTo) {
         if (after.equals(upTo)) {
             return true;
         }
@@ -167,7 +169,7 @@ record ForecastAssumptions(Set<InstanceId> coming) {
         deadlines.accept(instance.yieldsUntilMillis());
         deadlines.accept(instance.eligibleSinceMillis() + settings.holdDownMillis());
         instance.cordon().ifPresent(cordon -> deadlines.accept(cordon.until().millis()));
-        if (!isComing(instance.id())) {
+        if (!isOnTime(instance.id())) {
             deadlines.accept(staleMillis(settings, instance));
             deadlines.accept(instance.lastCheckInMillis() + settings.leaseTtlMillis());
         }

@@ -37,14 +37,14 @@ final class ForecastsComeTrue implements LogInvariant {
     }
 
     /** A forecast, its time and its assumptions. */
-    private record Forecast(ClusterTime asked, Explanation predicted, ForecastAssumptions forecastAssumptions) {
+    private record Forecast(ClusterTime madeAt, Explanation predicted, ForecastAssumptions forecastAssumptions) {
 
         Optional<InstanceId> next() {
             return predicted.next();
         }
 
         /** Whether it predicts more than the end of the lease and a designation. */
-        boolean hasTurns() {
+        boolean hasOtherChanges() {
             return predicted.predictedChanges().stream()
                     .map(each -> each.change().kind())
                     .anyMatch(kind -> kind != ChangeKind.VACATED && kind != ChangeKind.DESIGNATED);
@@ -57,7 +57,7 @@ final class ForecastsComeTrue implements LogInvariant {
         if (appliedCommand.processed().isEmpty() && mix(appliedCommand.index()) % ONE_IN == 0) {
             appliedCommand.after().pools().stream()
                     .filter(pool -> AppliedCommand.held(pool).isPresent() && !open.containsKey(pool.name()))
-                    .forEach(pool -> ask(appliedCommand, pool));
+                    .forEach(pool -> makeForecast(appliedCommand, pool));
         }
     }
 
@@ -65,7 +65,7 @@ final class ForecastsComeTrue implements LogInvariant {
         return (index * 0x9E3779B97F4A7C15L) >>> 40;
     }
 
-    private void ask(AppliedCommand appliedCommand, PoolSnapshot pool) {
+    private void makeForecast(AppliedCommand appliedCommand, PoolSnapshot pool) {
         Explanation predicted = appliedCommand.machine().explain(pool.name()).orElseThrow();
         ForecastAssumptions forecastAssumptions = ForecastAssumptions.of(pool, appliedCommand.now());
         require(
@@ -80,12 +80,12 @@ final class ForecastsComeTrue implements LogInvariant {
                 pool.name(),
                 "the dead primary itself is predicted as its successor");
         boolean countsOnTheOverdue =
-                predicted.next().filter(forecastAssumptions::isComing).isEmpty()
+                predicted.next().filter(forecastAssumptions::isOnTime).isEmpty()
                         && predicted.next().isPresent();
         // Wall clocks differ between nodes, and the next leader isn't known.
-        boolean dependsOnWalls = predicted.predictedChanges().stream()
+        boolean dependsOnWallClocks = predicted.predictedChanges().stream()
                 .anyMatch(each -> each.change().cause() == ChangeCause.TOO_LATE);
-        if (!countsOnTheOverdue && !dependsOnWalls) {
+        if (!countsOnTheOverdue && !dependsOnWallClocks) {
             open.put(pool.name(), new Forecast(appliedCommand.now(), predicted, forecastAssumptions));
         }
     }
@@ -97,13 +97,13 @@ final class ForecastsComeTrue implements LogInvariant {
         for (Change change : changes(appliedCommand, pool)) {
             boolean chosen = change.kind() == ChangeKind.DESIGNATED
                     && change.to()
-                            .filter(forecast.forecastAssumptions::isComing)
+                            .filter(forecast.forecastAssumptions::isOnTime)
                             .isPresent();
             if (chosen || change.kind() == ChangeKind.GRANTED) {
                 require(
                         change.to().equals(forecast.next()),
                         pool,
-                        "at " + forecast.asked + " " + forecast.next() + " was predicted, but the primary is "
+                        "at " + forecast.madeAt + " " + forecast.next() + " was predicted, but the primary is "
                                 + change.to());
             }
             if (change.kind() == ChangeKind.GRANTED) {
@@ -127,14 +127,14 @@ final class ForecastsComeTrue implements LogInvariant {
                 .orElseThrow();
         long mayBeSpreadBy = (before.nextCheckInMillis() - before.lastCheckInMillis()) / 10;
         long late = Math.max(0, appliedCommand.now().millis() - before.nextCheckInMillis() - mayBeSpreadBy);
-        long took = appliedCommand.now().millisSince(forecast.asked);
+        long took = appliedCommand.now().millisSince(forecast.madeAt);
         long predicted = forecast.predicted.worstCaseMillis().orElseThrow();
         require(
                 took - late <= predicted,
                 pool,
-                "at " + forecast.asked + " " + predicted + "ms were predicted at most, but it took " + took + "ms, "
+                "at " + forecast.madeAt + " " + predicted + "ms were predicted at most, but it took " + took + "ms, "
                         + late + "ms of them because of a late check-in");
-        coverageReport.saw(CoverageItem.FORECASTS);
-        coverageReport.saw(CoverageItem.FORECASTS_WITH_CHANGES, forecast.hasTurns() ? 1 : 0);
+        coverageReport.count(CoverageItem.FORECASTS);
+        coverageReport.count(CoverageItem.FORECASTS_WITH_CHANGES, forecast.hasOtherChanges() ? 1 : 0);
     }
 }

@@ -26,14 +26,14 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
 
     private final Set<ClaimedEpoch> granted = new HashSet<>();
     private final Set<ClaimedEpoch> recorded = new HashSet<>();
-    private final Map<PoolName, List<ClaimedEpoch>> sinceMade = new HashMap<>();
-    private final Map<InstanceKey, Long> instanceMadeAfter = new HashMap<>();
+    private final Map<PoolName, List<ClaimedEpoch>> grantsSinceCreation = new HashMap<>();
+    private final Map<InstanceKey, Long> lastEpochAtRegistration = new HashMap<>();
     private final List<RestoredCluster> recoveries = new ArrayList<>();
     private long last;
 
     private record InstanceKey(PoolName pool, InstanceId instance) {}
 
-    private record ClaimedEpoch(InstanceKey who, long epoch) {
+    private record ClaimedEpoch(InstanceKey key, long epoch) {
         static ClaimedEpoch of(Change change) {
             return new ClaimedEpoch(new InstanceKey(change.pool(), change.to().orElseThrow()), change.epoch());
         }
@@ -43,29 +43,29 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
      * The kept state contains no later grant. Of pools and instances that were created again since, it may know more.
      */
     @Override
-    public void recovered(RestoredCluster how) {
-        recoveries.add(how);
-        last = how.begun().lastEpoch();
-        sinceMade
+    public void recovered(RestoredCluster restored) {
+        recoveries.add(restored);
+        last = restored.begun().lastEpoch();
+        grantsSinceCreation
                 .values()
                 .forEach(grants ->
-                        grants.removeIf(grant -> grant.epoch > how.kept().lastEpoch()));
+                        grants.removeIf(grant -> grant.epoch > restored.kept().lastEpoch()));
     }
 
     @Override
     public void check(AppliedCommand appliedCommand) {
         appliedCommand
-                .speaker()
-                .map(speaker -> new InstanceKey(speaker.pool(), speaker.instance()))
-                .ifPresent(who -> {
-                    if (AppliedCommand.instance(appliedCommand.before(), who.pool, who.instance)
+                .sender()
+                .map(sender -> new InstanceKey(sender.pool(), sender.instance()))
+                .ifPresent(key -> {
+                    if (AppliedCommand.instance(appliedCommand.before(), key.pool, key.instance)
                             .isEmpty()) {
-                        instanceMadeAfter.put(who, last);
+                        lastEpochAtRegistration.put(key, last);
                     }
                     appliedCommand
                             .checkInResult()
                             .filter(ForeignClaimsAreRecorded::counts)
-                            .ifPresent(checkInResult -> check(appliedCommand, who));
+                            .ifPresent(checkInResult -> check(appliedCommand, key));
                 });
         appliedCommand.changes().forEach(this::note);
     }
@@ -74,19 +74,19 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
         return checkInResult.nonce() == 0 && checkInResult.supersededBy().isEmpty();
     }
 
-    private void check(AppliedCommand appliedCommand, InstanceKey who) {
-        if (!(appliedCommand.speaker().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed output)) {
+    private void check(AppliedCommand appliedCommand, InstanceKey key) {
+        if (!(appliedCommand.sender().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed claimed)) {
             return;
         }
-        ClaimedEpoch claim = new ClaimedEpoch(who, output.number());
+        ClaimedEpoch claim = new ClaimedEpoch(key, claimed.number());
         if (!granted.contains(claim) && !recorded.contains(claim) && canBeKnown(claim)) {
             require(
                     appliedCommand
                             .changes(ChangeKind.DUAL_CLAIM)
                             .map(ClaimedEpoch::of)
                             .anyMatch(claim::equals),
-                    who.pool,
-                    who.instance + " claims epoch " + claim.epoch + ", and no dual claim is recorded");
+                    key.pool,
+                    key.instance + " claims epoch " + claim.epoch + ", and no dual claim is recorded");
         }
     }
 
@@ -94,23 +94,24 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
         if (claim.epoch > last) {
             return true;
         }
-        List<ClaimedEpoch> all = sinceMade.getOrDefault(claim.who.pool, List.of());
+        List<ClaimedEpoch> all = grantsSinceCreation.getOrDefault(claim.key.pool, List.of());
         int first = Math.max(0, all.size() - REMEMBERED);
         List<ClaimedEpoch> remembered = all.subList(first, all.size());
         if (remembered.stream().anyMatch(grant -> grant.epoch == claim.epoch)) {
             return true;
         }
-        long unknownUpTo = instanceMadeAfter.getOrDefault(claim.who, Long.MAX_VALUE);
+        long unknownUpTo = lastEpochAtRegistration.getOrDefault(claim.key, Long.MAX_VALUE);
         for (ClaimedEpoch grant : all.subList(0, first)) {
-            unknownUpTo = grant.who.equals(claim.who) ? Math.max(unknownUpTo, grant.epoch) : unknownUpTo;
+            unknownUpTo = grant.key.equals(claim.key) ? Math.max(unknownUpTo, grant.epoch) : unknownUpTo;
         }
         boolean isLater = !remembered.isEmpty() && claim.epoch > remembered.get(0).epoch;
-        return (isLater || claim.epoch > unknownUpTo) && recoveries.stream().noneMatch(how -> mayBeLost(how, claim));
+        return (isLater || claim.epoch > unknownUpTo)
+                && recoveries.stream().noneMatch(restored -> mayBeLost(restored, claim));
     }
 
-    private static boolean mayBeLost(RestoredCluster how, ClaimedEpoch claim) {
-        long kept = how.kept().lastEpoch();
-        return claim.epoch > kept && claim.epoch <= Math.min(how.begun().lastEpoch(), kept + MAX_LOST);
+    private static boolean mayBeLost(RestoredCluster restored, ClaimedEpoch claim) {
+        long kept = restored.kept().lastEpoch();
+        return claim.epoch > kept && claim.epoch <= Math.min(restored.begun().lastEpoch(), kept + MAX_LOST);
     }
 
     private void note(Change change) {
@@ -118,12 +119,12 @@ final class ForeignClaimsAreRecorded implements LogInvariant {
             case GRANTED -> {
                 ClaimedEpoch grant = ClaimedEpoch.of(change);
                 granted.add(grant);
-                sinceMade
+                grantsSinceCreation
                         .computeIfAbsent(change.pool(), pool -> new ArrayList<>())
                         .add(grant);
                 last = change.epoch();
             }
-            case POOL_DELETED, POOL_REMOVED -> sinceMade.remove(change.pool());
+            case POOL_DELETED, POOL_REMOVED -> grantsSinceCreation.remove(change.pool());
             case DUAL_CLAIM -> recorded.add(ClaimedEpoch.of(change));
             default -> {}
         }

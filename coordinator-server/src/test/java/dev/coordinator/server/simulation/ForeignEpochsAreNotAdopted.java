@@ -11,22 +11,22 @@ final class ForeignEpochsAreNotAdopted implements LogInvariant {
     @Override
     public void check(AppliedCommand appliedCommand) {
         if (appliedCommand.checkInResult().isEmpty()
-                || !(appliedCommand.speaker().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed claimed)) {
+                || !(appliedCommand.sender().orElseThrow().reportedEpoch() instanceof ReportedEpoch.Claimed claimed)) {
             return;
         }
-        AppliedCommand.Speaker speaker = appliedCommand.speaker().orElseThrow();
+        AppliedCommand.Sender sender = appliedCommand.sender().orElseThrow();
         CommandResult.CheckInResult checkInResult =
                 appliedCommand.checkInResult().get();
         LeaseState.Held held =
-                AppliedCommand.held(appliedCommand.before(), speaker.pool()).orElse(null);
+                AppliedCommand.held(appliedCommand.before(), sender.pool()).orElse(null);
         boolean isOwn = held != null
                 && held.grant().epoch().number() == claimed.number()
-                && held.grant().primary().equals(speaker.instance())
-                && held.grant().incarnation().equals(speaker.incarnationId());
+                && held.grant().primary().equals(sender.instance())
+                && held.grant().incarnation().equals(sender.incarnationId());
         long given = checkInResult.validity().epoch().map(LeaseEpoch::number).orElse(0L);
         require(
                 isOwn || given != claimed.number(),
-                speaker.pool(),
-                () -> speaker.instance() + " claims epoch " + given + ", which is not its own, and receives it");
+                sender.pool(),
+                () -> sender.instance() + " claims epoch " + given + ", which is not its own, and receives it");
     }
 }

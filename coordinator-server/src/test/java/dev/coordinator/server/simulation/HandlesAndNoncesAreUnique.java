@@ -10,14 +10,14 @@ import java.util.Map;
  */
 final class HandlesAndNoncesAreUnique implements LogInvariant {
 
-    private final Map<Long, Given> handles = new HashMap<>();
+    private final Map<Long, HandleOwner> handles = new HashMap<>();
     private final Map<Long, AppliedCommand.Run> nonces = new HashMap<>();
     private int cluster;
 
-    private record Given(AppliedCommand.Run to, int cluster) {}
+    private record HandleOwner(AppliedCommand.Run to, int cluster) {}
 
     @Override
-    public void recovered(RestoredCluster how) {
+    public void recovered(RestoredCluster restored) {
         cluster++;
     }
 
@@ -26,17 +26,18 @@ final class HandlesAndNoncesAreUnique implements LogInvariant {
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult ->
-                        check(appliedCommand.speaker().orElseThrow().run(), checkInResult));
+                        check(appliedCommand.sender().orElseThrow().run(), checkInResult));
     }
 
     private void check(AppliedCommand.Run run, CommandResult.CheckInResult checkInResult) {
         if (!checkInResult.renewalHandle().isNone()) {
-            Given given = new Given(run, cluster);
-            Given before = handles.putIfAbsent(checkInResult.renewalHandle().number(), given);
+            HandleOwner owner = new HandleOwner(run, cluster);
+            HandleOwner before =
+                    handles.putIfAbsent(checkInResult.renewalHandle().number(), owner);
             require(
-                    before == null || before.equals(given),
+                    before == null || before.equals(owner),
                     run.pool(),
-                    () -> "handle " + checkInResult.renewalHandle().number() + " belongs to " + given
+                    () -> "handle " + checkInResult.renewalHandle().number() + " belongs to " + owner
                             + ", and belonged to " + before);
         }
         if (checkInResult.nonce() != 0) {

@@ -10,26 +10,28 @@ import java.util.Optional;
 final class HoldingNothingIsBinding implements Rule {
 
     private final String pool;
-    private long promisedSeq;
+    private long heldNothingSeq;
 
     HoldingNothingIsBinding(String pool) {
         this.pool = pool;
     }
 
     /** The client builds a check-in. */
-    void said(SimulatedMembership.Said said) {
-        if (said.leave() || (said.holding().isPresent() && said.holding().getAsLong() == 0)) {
-            promisedSeq = said.seq();
+    void sent(SimulatedMembership.Request request) {
+        if (request.leave()
+                || (request.holdingEpoch().isPresent() && request.holdingEpoch().getAsLong() == 0)) {
+            heldNothingSeq = request.seq();
         }
     }
 
     /** The client has processed the response to a check-in. */
-    void processed(long seq, Optional<SimulatedMembership.Belief> before, Optional<SimulatedMembership.Belief> after) {
-        if (seq < promisedSeq && after.isPresent() && !after.equals(before)) {
+    void processed(
+            long seq, Optional<SimulatedMembership.HeldLease> before, Optional<SimulatedMembership.HeldLease> after) {
+        if (seq < heldNothingSeq && after.isPresent() && !after.equals(before)) {
             throw broken(
                     pool,
-                    "a lease is taken from the answer to check-in " + seq + ", after it reported to hold nothing in "
-                            + promisedSeq);
+                    "a lease is taken from the response to check-in " + seq + ", after it reported to hold nothing in "
+                            + heldNothingSeq);
         }
     }
 }

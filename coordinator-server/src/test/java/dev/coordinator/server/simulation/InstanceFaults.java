@@ -23,19 +23,19 @@ final class InstanceFaults {
 
     void start() {
         over = false;
-        strikeLater();
+        injectLater();
     }
 
     void end() {
         over = true;
     }
 
-    private void strikeLater() {
+    private void injectLater() {
         long interval = simulationContext.runPlan().intervalMillis();
-        simulationContext.simulatedTime().inMillis(seededRandom.between(interval / 10, interval), this::strike);
+        simulationContext.simulatedTime().inMillis(seededRandom.between(interval / 10, interval), this::inject);
     }
 
-    private void strike() {
+    private void inject() {
         if (over) {
             return;
         }
@@ -46,15 +46,15 @@ final class InstanceFaults {
                     .map(SimulatedClient::instance)
                     .orElse(simulatedMember);
         }
-        strike(simulatedMember);
-        strikeLater();
+        inject(simulatedMember);
+        injectLater();
     }
 
-    private void strike(SimulatedMember simulatedMember) {
+    private void inject(SimulatedMember simulatedMember) {
         List<SimulatedClient> alive = simulatedMember.alive();
         if (alive.isEmpty()) {
             if (seededRandom.percent(50)) {
-                simulatedInstances.starts(simulatedMember);
+                simulatedInstances.startClient(simulatedMember);
             }
             return;
         }
@@ -63,12 +63,12 @@ final class InstanceFaults {
             case 0 -> kill(simulatedClient);
             case 1 -> {
                 kill(simulatedClient);
-                simulatedInstances.starts(simulatedMember);
+                simulatedInstances.startClient(simulatedMember);
             }
             case 2 -> share(simulatedMember, alive);
             case 3, 4 -> suspend(simulatedClient);
             case 5 -> simulatedClient.link().cutUntilNanos = soon();
-            case 6 -> simulatedClient.link().deafUntilNanos = soon();
+            case 6 -> simulatedClient.link().responsesLostUntilNanos = soon();
             case 7, 8, 9 -> silence(simulatedMember.pool());
             default -> decide(simulatedClient);
         }
@@ -80,15 +80,15 @@ final class InstanceFaults {
     }
 
     private void kill(SimulatedClient simulatedClient) {
-        simulationContext.coverageReport().saw(CoverageItem.PROGRAM_CRASHES);
-        simulationContext.runNarrative().tell(simulatedClient.pool(), () -> simulatedClient + " is killed");
+        simulationContext.coverageReport().count(CoverageItem.CLIENT_CRASHES);
+        simulationContext.runNarrative().add(simulatedClient.pool(), () -> simulatedClient + " is killed");
         simulatedClient.kill();
     }
 
     private void share(SimulatedMember simulatedMember, List<SimulatedClient> alive) {
-        if (simulatedMember.kind() == SimulatedMember.Kind.MEMBER && alive.size() == 1) {
-            simulationContext.coverageReport().saw(CoverageItem.SHARED_IDS);
-            simulatedInstances.starts(simulatedMember);
+        if (simulatedMember.kind() == SimulatedMember.Kind.LIBRARY && alive.size() == 1) {
+            simulationContext.coverageReport().count(CoverageItem.SHARED_IDS);
+            simulatedInstances.startClient(simulatedMember);
         }
     }
 
@@ -97,23 +97,23 @@ final class InstanceFaults {
             return;
         }
         long nanos = soon() - simulationContext.now();
-        simulationContext.coverageReport().saw(CoverageItem.PROGRAM_SUSPENSIONS);
+        simulationContext.coverageReport().count(CoverageItem.CLIENT_SUSPENSIONS);
         simulationContext
                 .runNarrative()
-                .tell(simulatedClient.pool(), () -> simulatedClient + " is suspended for " + nanos / 1e6 + " ms");
+                .add(simulatedClient.pool(), () -> simulatedClient + " is suspended for " + nanos / 1e6 + " ms");
         simulatedClient.suspend(nanos);
     }
 
     private void decide(SimulatedClient simulatedClient) {
         if (simulatedClient instanceof LibraryClient member && !simulatedClient.isSuspended()) {
             switch (seededRandom.below(6)) {
-                case 0 -> member.declares(false);
-                case 1, 2 -> member.declares(true);
-                case 3 -> member.prefers(seededRandom.below(3));
-                case 4 -> member.releases();
+                case 0 -> member.setElectable(false);
+                case 1, 2 -> member.setElectable(true);
+                case 3 -> member.setPriority(seededRandom.below(3));
+                case 4 -> member.release();
                 default -> {
                     if (seededRandom.percent(50)) {
-                        member.leaves();
+                        member.leave();
                     }
                 }
             }
@@ -126,10 +126,10 @@ final class InstanceFaults {
                 .machine()
                 .view(new PoolName(pool))
                 .flatMap(view -> view.primary())
-                .flatMap(primary -> program(pool, primary.instance()));
+                .flatMap(primary -> client(pool, primary.instance()));
     }
 
-    private Optional<SimulatedClient> program(String pool, InstanceId id) {
+    private Optional<SimulatedClient> client(String pool, InstanceId id) {
         return simulatedInstances
                 .alive()
                 .filter(simulatedClient -> simulatedClient.pool().equals(pool)
@@ -142,11 +142,11 @@ final class InstanceFaults {
         PoolName name = new PoolName(pool);
         simulationContext.referenceLog().machine().view(name).ifPresent(view -> {
             if (view.leaseState() instanceof LeaseState.Held held && view.leaseRemainingMillis() > 0) {
-                program(pool, held.grant().primary()).ifPresent(simulatedClient -> {
-                    simulationContext.coverageReport().saw(CoverageItem.SILENCED_HOLDERS);
-                    long sinceStamp = seededRandom.between(-80, 80);
-                    simulatedClient.link().heldUntilNanos =
-                            simulationContext.now() + (view.leaseRemainingMillis() + sinceStamp) * SimulatedTime.MILLI;
+                client(pool, held.grant().primary()).ifPresent(simulatedClient -> {
+                    simulationContext.coverageReport().count(CoverageItem.SILENCED_HOLDERS);
+                    long offsetMillis = seededRandom.between(-80, 80);
+                    simulatedClient.link().requestsDelayedUntilNanos = simulationContext.now()
+                            + (view.leaseRemainingMillis() + offsetMillis) * SimulatedTime.MILLI;
                 });
             }
         });

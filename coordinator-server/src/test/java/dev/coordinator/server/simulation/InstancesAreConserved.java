@@ -20,16 +20,16 @@ final class InstancesAreConserved implements LogInvariant {
     @Override
     public void check(AppliedCommand appliedCommand) {
         appliedCommand
-                .speaker()
-                .filter(speaker -> wasAnswered(appliedCommand))
-                .ifPresent(speaker -> require(
-                        AppliedCommand.instance(appliedCommand.after(), speaker.pool(), speaker.instance())
+                .sender()
+                .filter(sender -> wasAnswered(appliedCommand))
+                .ifPresent(sender -> require(
+                        AppliedCommand.instance(appliedCommand.after(), sender.pool(), sender.instance())
                                 .isPresent(),
-                        speaker.pool(),
-                        () -> speaker.instance() + " received a response and is not registered"));
+                        sender.pool(),
+                        () -> sender.instance() + " received a response and is not registered"));
         if (!hasSameInstances(appliedCommand.before(), appliedCommand.after())) {
-            appliedCommand.after().pools().forEach(pool -> checkComing(appliedCommand, pool));
-            appliedCommand.before().pools().forEach(pool -> checkGoing(appliedCommand, pool));
+            appliedCommand.after().pools().forEach(pool -> checkAdded(appliedCommand, pool));
+            appliedCommand.before().pools().forEach(pool -> checkRemoved(appliedCommand, pool));
             checkHandles(appliedCommand.after());
         }
         int instances = appliedCommand.after().pools().stream()
@@ -65,15 +65,15 @@ final class InstancesAreConserved implements LogInvariant {
         return same;
     }
 
-    private void checkComing(AppliedCommand appliedCommand, PoolSnapshot pool) {
+    private void checkAdded(AppliedCommand appliedCommand, PoolSnapshot pool) {
         for (InstanceSnapshot instance : pool.instances()) {
-            boolean speaks = appliedCommand
-                    .speaker()
-                    .filter(speaker -> speaker.pool().equals(pool.name())
-                            && speaker.instance().equals(instance.id()))
+            boolean isSender = appliedCommand
+                    .sender()
+                    .filter(sender -> sender.pool().equals(pool.name())
+                            && sender.instance().equals(instance.id()))
                     .isPresent();
             require(
-                    speaks
+                    isSender
                             || AppliedCommand.instance(appliedCommand.before(), pool.name(), instance.id())
                                     .isPresent(),
                     pool.name(),
@@ -81,7 +81,7 @@ final class InstancesAreConserved implements LogInvariant {
         }
     }
 
-    private void checkGoing(AppliedCommand appliedCommand, PoolSnapshot pool) {
+    private void checkRemoved(AppliedCommand appliedCommand, PoolSnapshot pool) {
         boolean byOperator = appliedCommand
                 .processed()
                 .filter(processed -> processed.command() instanceof Command.SetPoolSettings

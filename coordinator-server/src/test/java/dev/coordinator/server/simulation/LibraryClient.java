@@ -1,9 +1,9 @@
 package dev.coordinator.server.simulation;
 
 import dev.coordinator.client.SimulatedMembership;
-import dev.coordinator.client.SimulatedMembership.Belief;
-import dev.coordinator.client.SimulatedMembership.NoAnswer;
-import dev.coordinator.client.SimulatedMembership.Said;
+import dev.coordinator.client.SimulatedMembership.FailureKind;
+import dev.coordinator.client.SimulatedMembership.HeldLease;
+import dev.coordinator.client.SimulatedMembership.Request;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.Command.ReportedEpoch;
 import dev.coordinator.server.lease.CommandResult;
@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Client that runs the real rules of the client library. */
-final class LibraryClient extends SimulatedClient implements SimulatedMembership.Surroundings {
+final class LibraryClient extends SimulatedClient implements SimulatedMembership.Environment {
 
-    private static final Duration NOT_NOW = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
     private static final long TICK_NANOS = SimulatedTime.MILLI;
 
     private final IncarnationId run;
@@ -36,24 +36,24 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private long wakeAtNanos = Long.MAX_VALUE;
     private boolean ended;
     private boolean electable = true;
-    private final HoldingNothingIsBinding promises;
-    private Optional<Belief> belief = Optional.empty();
+    private final HoldingNothingIsBinding holdingNothingIsBinding;
+    private Optional<HeldLease> lease = Optional.empty();
 
     /** @param file its state file, which names the runs that this one replaces, if it has one */
-    LibraryClient(Surroundings around, SimulatedMember simulatedMember, Optional<StateFile> file) {
-        super(around, simulatedMember);
-        this.promises = new HoldingNothingIsBinding(simulatedMember.pool());
-        this.run = new IncarnationId(chance().nextLong() | 1);
+    LibraryClient(ClientEnvironment environment, SimulatedMember simulatedMember, Optional<StateFile> file) {
+        super(environment, simulatedMember);
+        this.holdingNothingIsBinding = new HoldingNothingIsBinding(simulatedMember.pool());
+        this.run = new IncarnationId(random().nextLong() | 1);
         this.file = file.filter(each -> each.lock(this));
-        this.coarseNanos = chance().percent(30) ? 10 * SimulatedTime.MILLI : 1;
-        this.stopsWithinMillis = chance().oneOf(
+        this.coarseNanos = random().percent(30) ? 10 * SimulatedTime.MILLI : 1;
+        this.stopsWithinMillis = random().oneOf(
                         0L,
                         0L,
                         0L,
-                        world().runPlan().intervalMillis(),
-                        3 * world().runPlan().longestTtlMillis());
+                        context().runPlan().intervalMillis(),
+                        3 * context().runPlan().longestTtlMillis());
         this.membership = new SimulatedMembership(
-                simulatedMember.pool(), simulatedMember.id(), simulatedMember.priority(), chance().fork(), this);
+                simulatedMember.pool(), simulatedMember.id(), simulatedMember.priority(), random().fork(), this);
     }
 
     @Override
@@ -78,8 +78,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         if (ended || next.isEmpty()) {
             return;
         }
-        long at = Math.max(world().now(), clock().trueNanos(next.getAsLong())) + TICK_NANOS;
-        if (at < wakeAtNanos || wakeAtNanos <= world().now()) {
+        long at = Math.max(context().now(), clock().trueNanos(next.getAsLong())) + TICK_NANOS;
+        if (at < wakeAtNanos || wakeAtNanos <= context().now()) {
             wakeAtNanos = at;
             at(at, () -> wakeUp(at));
         }
@@ -88,27 +88,27 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private void wakeUp(long planned) {
         if (planned == wakeAtNanos) {
             wakeAtNanos = Long.MAX_VALUE;
-            input(membership::due);
+            input(membership::tick);
         }
     }
 
     @Override
-    void decided(long seq, CommandResult commandResult) {
+    void completed(long seq, CommandResult commandResult) {
         if (ended) {
             return;
         }
-        world().coverageReport().saw(CoverageItem.ANSWERS);
+        context().coverageReport().count(CoverageItem.RESPONSES);
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
             String processed = checkInResult.role() + " " + checkInResult.reason() + " " + seq;
-            world().referenceLog().mix(processed.getBytes(StandardCharsets.UTF_8));
+            context().referenceLog().mix(processed.getBytes(StandardCharsets.UTF_8));
             if (checkInResult.reason() != RoleReason.PROVE_INCARNATION) {
                 file.ifPresent(each -> each.answered(run));
                 predecessors = List.of();
             }
-            world().runNarrative().tell(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
-            Optional<Belief> before = belief;
-            input(() -> membership.answered(seq, ResponseMessages.of(checkInResult, chance())));
-            promises.processed(seq, before, belief);
+            context().runNarrative().add(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
+            Optional<HeldLease> before = lease;
+            input(() -> membership.handleResponse(seq, ResponseMessages.of(checkInResult, random())));
+            holdingNothingIsBinding.processed(seq, before, lease);
         } else if (commandResult instanceof CommandResult.Left) {
             input(() -> membership.left(seq));
         } else if (commandResult instanceof CommandResult.Rejected rejected) {
@@ -117,11 +117,11 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     }
 
     /** Maps rejections as the API and the library do. */
-    private static NoAnswer reason(RejectionReason rejectionReason) {
+    private static FailureKind reason(RejectionReason rejectionReason) {
         return switch (rejectionReason) {
-            case UNKNOWN_HANDLE -> NoAnswer.UNKNOWN_HANDLE;
-            case STALE_SEQUENCE -> NoAnswer.NOT_NOW;
-            default -> NoAnswer.REFUSED;
+            case UNKNOWN_HANDLE -> FailureKind.UNKNOWN_HANDLE;
+            case STALE_SEQUENCE -> FailureKind.RETRY_LATER;
+            default -> FailureKind.REJECTED;
         };
     }
 
@@ -129,8 +129,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     void failed(long seq, Optional<CommandFailure> commandFailure) {
         input(() -> membership.failed(
                 seq,
-                commandFailure.isPresent() ? NoAnswer.NOT_NOW : NoAnswer.UNREACHABLE,
-                commandFailure.isPresent() ? NOT_NOW : Duration.ZERO));
+                commandFailure.isPresent() ? FailureKind.RETRY_LATER : FailureKind.UNREACHABLE,
+                commandFailure.isPresent() ? RETRY_DELAY : Duration.ZERO));
     }
 
     @Override
@@ -138,24 +138,25 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         input(membership::nudged);
     }
 
-    void declares(boolean newElectable) {
+    void setElectable(boolean newElectable) {
         electable = newElectable;
-        world().runNarrative()
-                .tell(pool(), () -> this + " declares itself " + (newElectable ? "electable" : "unelectable"));
-        input(() -> membership.electable(newElectable));
+        context()
+                .runNarrative()
+                .add(pool(), () -> this + " declares itself " + (newElectable ? "electable" : "unelectable"));
+        input(() -> membership.setElectable(newElectable));
     }
 
-    void prefers(int priority) {
-        input(() -> membership.priority(priority));
+    void setPriority(int priority) {
+        input(() -> membership.setPriority(priority));
     }
 
-    void releases() {
-        world().runNarrative().tell(pool(), () -> this + " releases");
+    void release() {
+        context().runNarrative().add(pool(), () -> this + " releases");
         input(membership::release);
     }
 
-    void leaves() {
-        world().runNarrative().tell(pool(), () -> this + " leaves");
+    void leave() {
+        context().runNarrative().add(pool(), () -> this + " leaves");
         input(membership::leave);
     }
 
@@ -164,12 +165,12 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     }
 
     @Override
-    boolean isWilling() {
+    boolean wantsLease() {
         return isAlive() && !ended && electable;
     }
 
     @Override
-    boolean countsApartFrom(SimulatedClient other) {
+    boolean isRivalOf(SimulatedClient other) {
         return other != this;
     }
 
@@ -184,53 +185,56 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     }
 
     @Override
-    public void believes(Optional<Belief> newBelief) {
-        belief = newBelief;
-        if (newBelief.isPresent()) {
-            long until = clock().trueNanos(newBelief.get().endNanos());
-            world().localLeases().believes(this, newBelief.get().epoch(), until);
+    public void leaseChanged(Optional<HeldLease> newLease) {
+        lease = newLease;
+        if (newLease.isPresent()) {
+            long until = clock().trueNanos(newLease.get().endNanos());
+            context().localLeases().hold(this, newLease.get().epoch(), until);
         } else {
-            world().localLeases().forgets(this);
+            context().localLeases().drop(this);
         }
     }
 
     @Override
-    public void send(Said said) {
-        promises.said(said);
+    public void send(Request request) {
+        holdingNothingIsBinding.sent(request);
         PoolName pool = new PoolName(pool());
         InstanceId id = new InstanceId(instance().id());
-        if (said.leave()) {
-            submit(said.seq(), new Command.Leave(pool, id, run, said.seq()));
+        if (request.leave()) {
+            submit(request.seq(), new Command.Leave(pool, id, run, request.seq()));
             return;
         }
-        ReportedEpoch reportedEpoch =
-                said.holding().isPresent() ? ReportedEpoch.of(said.holding().getAsLong()) : ReportedEpoch.UNSPECIFIED;
-        if (said.brief() && predecessors.isEmpty()) {
-            submit(said.seq(), new Command.Renewal(new RenewalHandle(said.handle()), said.seq(), reportedEpoch));
+        ReportedEpoch reportedEpoch = request.holdingEpoch().isPresent()
+                ? ReportedEpoch.of(request.holdingEpoch().getAsLong())
+                : ReportedEpoch.UNSPECIFIED;
+        if (request.renewal() && predecessors.isEmpty()) {
+            submit(
+                    request.seq(),
+                    new Command.Renewal(new RenewalHandle(request.handle()), request.seq(), reportedEpoch));
             return;
         }
         InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
-                .withElectable(said.electable(), said.electable() ? "" : "not now")
-                .withPriority(said.priority());
+                .withElectable(request.electable(), request.electable() ? "" : "not now")
+                .withPriority(request.priority());
         submit(
-                said.seq(),
+                request.seq(),
                 new Command.CheckIn(
                         pool,
                         id,
                         run,
                         predecessors,
-                        said.nonce(),
-                        said.seq(),
+                        request.nonce(),
+                        request.seq(),
                         instanceAttributes,
                         reportedEpoch,
-                        said.release(),
+                        request.release(),
                         true));
     }
 
     @Override
-    public void stop(long number) {
-        world().runNarrative().tell(pool(), () -> this + " is to stop its work");
-        inMillis(chance().between(0, stopsWithinMillis), () -> input(() -> membership.stopped(number)));
+    public void stopApplication(long number) {
+        context().runNarrative().add(pool(), () -> this + " is to stop its work");
+        inMillis(random().between(0, stopsWithinMillis), () -> input(() -> membership.stopped(number)));
     }
 
     @Override

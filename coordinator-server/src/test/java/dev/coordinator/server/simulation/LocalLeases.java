@@ -15,72 +15,72 @@ final class LocalLeases {
 
     private final SimulatedTime simulatedTime;
     private final AtMostOnePrimary rule = new AtMostOnePrimary();
-    private final List<Belief> beliefs = new ArrayList<>();
-    private final Set<Long> excused = new HashSet<>();
-    private final Map<String, Long> excusedUpTo = new HashMap<>();
+    private final List<LocalLease> leases = new ArrayList<>();
+    private final Set<Long> exempted = new HashSet<>();
+    private final Map<String, Long> exemptedUpTo = new HashMap<>();
 
     LocalLeases(SimulatedTime simulatedTime) {
         this.simulatedTime = simulatedTime;
     }
 
     /** @param untilNanos end of the lease in true time */
-    record Belief(SimulatedClient who, long epoch, long untilNanos) {}
+    record LocalLease(SimulatedClient holder, long epoch, long untilNanos) {}
 
     /** The client holds a valid lease from now until then. */
-    void believes(SimulatedClient who, long epoch, long untilNanos) {
-        forgets(who);
-        if (untilNanos <= simulatedTime.nowNanos() || isExcused(who.pool(), epoch)) {
+    void hold(SimulatedClient holder, long epoch, long untilNanos) {
+        drop(holder);
+        if (untilNanos <= simulatedTime.nowNanos() || isExempt(holder.pool(), epoch)) {
             return;
         }
-        beliefs.removeIf(each -> each.untilNanos <= simulatedTime.nowNanos());
-        Belief belief = new Belief(who, epoch, untilNanos);
-        rule.check(belief, beliefs, simulatedTime.nowNanos());
-        beliefs.add(belief);
+        leases.removeIf(each -> each.untilNanos <= simulatedTime.nowNanos());
+        LocalLease lease = new LocalLease(holder, epoch, untilNanos);
+        rule.check(lease, leases, simulatedTime.nowNanos());
+        leases.add(lease);
     }
 
     /** An operator accepted the risk that the holder of this epoch continues. */
-    void excuse(long epoch) {
-        excused.add(epoch);
-        beliefs.removeIf(each -> each.epoch == epoch);
+    void exempt(long epoch) {
+        exempted.add(epoch);
+        leases.removeIf(each -> each.epoch == epoch);
     }
 
     /** The same for every epoch of the pool up to that one, because the holder's epoch is unknown. */
-    void excuse(String pool, long lastEpoch) {
-        excusedUpTo.put(pool, lastEpoch);
-        beliefs.removeIf(each -> each.who.pool().equals(pool) && each.epoch <= lastEpoch);
+    void exempt(String pool, long lastEpoch) {
+        exemptedUpTo.put(pool, lastEpoch);
+        leases.removeIf(each -> each.holder.pool().equals(pool) && each.epoch <= lastEpoch);
     }
 
-    private boolean isExcused(String pool, long epoch) {
-        return excused.contains(epoch) || epoch <= excusedUpTo.getOrDefault(pool, 0L);
+    private boolean isExempt(String pool, long epoch) {
+        return exempted.contains(epoch) || epoch <= exemptedUpTo.getOrDefault(pool, 0L);
     }
 
-    void forgets(SimulatedClient who) {
-        beliefs.removeIf(each -> each.who == who);
+    void drop(SimulatedClient holder) {
+        leases.removeIf(each -> each.holder == holder);
     }
 
-    boolean isBelieved(SimulatedClient who) {
-        return beliefs.stream().anyMatch(each -> each.who == who && each.untilNanos > simulatedTime.nowNanos());
+    boolean isHolder(SimulatedClient holder) {
+        return leases.stream().anyMatch(each -> each.holder == holder && each.untilNanos > simulatedTime.nowNanos());
     }
 
     /** Remaining time of its lease, unless it receives another response. */
-    long restNanos(SimulatedClient who) {
-        return beliefs.stream()
-                .filter(each -> each.who == who)
+    long remainingNanos(SimulatedClient holder) {
+        return leases.stream()
+                .filter(each -> each.holder == holder)
                 .mapToLong(each -> each.untilNanos - simulatedTime.nowNanos())
                 .max()
                 .orElse(0);
     }
 
     /** All clients that hold a valid lease. */
-    List<Belief> now() {
-        return beliefs.stream()
+    List<LocalLease> now() {
+        return leases.stream()
                 .filter(each -> each.untilNanos > simulatedTime.nowNanos())
                 .toList();
     }
 
     /** Whether any client of the pool holds a valid lease. */
     boolean isHeld(String pool) {
-        return beliefs.stream()
-                .anyMatch(each -> each.who.pool().equals(pool) && each.untilNanos > simulatedTime.nowNanos());
+        return leases.stream()
+                .anyMatch(each -> each.holder.pool().equals(pool) && each.untilNanos > simulatedTime.nowNanos());
     }
 }

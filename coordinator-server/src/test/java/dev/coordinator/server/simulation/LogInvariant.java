@@ -12,7 +12,7 @@ interface LogInvariant extends Rule {
     void check(AppliedCommand appliedCommand);
 
     /** The cluster was lost and another continues. Only the invariants of {@link #lasting} are notified. */
-    default void recovered(RestoredCluster how) {}
+    default void recovered(RestoredCluster restored) {}
 
     /** Invariants that hold across a recovery, new for one run. */
     static List<LogInvariant> lasting() {

@@ -22,17 +22,17 @@ import java.util.Map;
  */
 final class NoLeaseEndsEarly implements LogInvariant {
 
-    private final Map<PoolName, Long> goodUntil = new HashMap<>();
+    private final Map<PoolName, Long> validUntil = new HashMap<>();
 
     @Override
     public void check(AppliedCommand appliedCommand) {
-        appliedCommand.changes(ChangeKind.POOL_DELETED).forEach(change -> goodUntil.remove(change.pool()));
+        appliedCommand.changes(ChangeKind.POOL_DELETED).forEach(change -> validUntil.remove(change.pool()));
         appliedCommand
                 .changes(ChangeKind.VACATED)
                 .filter(change -> change.epoch() != 0)
                 .forEach(change -> {
                     if (change.cause() == ChangeCause.EXPIRED) {
-                        long until = goodUntil.getOrDefault(change.pool(), 0L);
+                        long until = validUntil.getOrDefault(change.pool(), 0L);
                         require(
                                 appliedCommand.now().millis() >= until,
                                 change.pool(),
@@ -45,18 +45,18 @@ final class NoLeaseEndsEarly implements LogInvariant {
                                 "no authorized request has ended epoch " + change.epoch() + " (" + change.cause()
                                         + ")");
                     }
-                    goodUntil.remove(change.pool());
+                    validUntil.remove(change.pool());
                 });
         appliedCommand
                 .checkInResult()
                 .filter(checkInResult -> checkInResult.role() == Role.PRIMARY || checkInResult.role() == Role.DRAINING)
                 .ifPresent(checkInResult -> {
-                    long good = goodMillis(appliedCommand, checkInResult);
-                    goodUntil.merge(checkInResult.pool(), appliedCommand.now().millis() + good, Math::max);
+                    long duration = durationMillis(appliedCommand, checkInResult);
+                    validUntil.merge(checkInResult.pool(), appliedCommand.now().millis() + duration, Math::max);
                 });
     }
 
-    private static long goodMillis(AppliedCommand appliedCommand, CommandResult.CheckInResult checkInResult) {
+    private static long durationMillis(AppliedCommand appliedCommand, CommandResult.CheckInResult checkInResult) {
         PoolSettings settings = AppliedCommand.pool(appliedCommand.after(), checkInResult.pool())
                 .orElseThrow()
                 .settingsOverrides()
@@ -80,31 +80,31 @@ final class NoLeaseEndsEarly implements LogInvariant {
                     && operate.operation() instanceof Operation.Failover failover
                     && failover.unsafeNow();
         }
-        AppliedCommand.Speaker speaker = appliedCommand.speaker().orElseThrow();
-        boolean isHolder = speaker.instance().equals(held.grant().primary())
-                && speaker.incarnationId().equals(held.grant().incarnation());
-        boolean another = speaker.reportedEpoch() instanceof ReportedEpoch.Claimed claimed
+        AppliedCommand.Sender sender = appliedCommand.sender().orElseThrow();
+        boolean isHolder = sender.instance().equals(held.grant().primary())
+                && sender.incarnationId().equals(held.grant().incarnation());
+        boolean another = sender.reportedEpoch() instanceof ReportedEpoch.Claimed claimed
                 && claimed.number() != held.grant().epoch().number();
         return switch (change.cause()) {
             case RELEASED ->
-                isHolder && !another && (speaker.release() || speaker.reportedEpoch() instanceof ReportedEpoch.None);
+                isHolder && !another && (sender.release() || sender.reportedEpoch() instanceof ReportedEpoch.None);
             case LEFT -> isHolder && command instanceof Command.Leave;
             case UNELECTABLE ->
                 isHolder
-                        && isUnelectable(appliedCommand, change.pool(), speaker)
-                        && (speaker.reportedEpoch() instanceof ReportedEpoch.None
-                                || (speaker.incarnationId().isBare() && !another));
-            case ANSWER_LOST -> isHolder && speaker.reportedEpoch() instanceof ReportedEpoch.None;
+                        && isUnelectable(appliedCommand, change.pool(), sender)
+                        && (sender.reportedEpoch() instanceof ReportedEpoch.None
+                                || (sender.incarnationId().isBare() && !another));
+            case ANSWER_LOST -> isHolder && sender.reportedEpoch() instanceof ReportedEpoch.None;
             case SUPERSEDED ->
-                speaker.instance().equals(held.grant().primary())
+                sender.instance().equals(held.grant().primary())
                         && command instanceof Command.CheckIn checkIn
                         && checkIn.supersedes().contains(held.grant().incarnation());
             default -> false;
         };
     }
 
-    private static boolean isUnelectable(AppliedCommand appliedCommand, PoolName pool, AppliedCommand.Speaker speaker) {
-        return AppliedCommand.instance(appliedCommand.after(), pool, speaker.instance())
+    private static boolean isUnelectable(AppliedCommand appliedCommand, PoolName pool, AppliedCommand.Sender sender) {
+        return AppliedCommand.instance(appliedCommand.after(), pool, sender.instance())
                 .filter(instance -> !instance.attributes().electable())
                 .isPresent();
     }

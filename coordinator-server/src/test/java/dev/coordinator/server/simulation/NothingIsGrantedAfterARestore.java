@@ -20,9 +20,9 @@ final class NothingIsGrantedAfterARestore implements LogInvariant {
     private long quietUntilMillis;
 
     @Override
-    public void recovered(RestoredCluster how) {
+    public void recovered(RestoredCluster restored) {
         freed.clear();
-        quietUntilMillis = how.unsafe() ? 0 : how.begun().time().millis() + ClusterLimits.MAX_LEASE_MILLIS;
+        quietUntilMillis = restored.unsafe() ? 0 : restored.begun().time().millis() + ClusterLimits.MAX_LEASE_MILLIS;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 @FunctionalInterface
 interface OperatorAction {
 
-    Requester WHO = new Requester("someone", "the simulation");
+    Requester REQUESTER = new Requester("someone", "the simulation");
 
     List<OperatorAction> ALL = List.of(
             OperatorAction::otherSettings,
@@ -56,26 +56,26 @@ interface OperatorAction {
 
     /** An operation on a pool. */
     @FunctionalInterface
-    interface Asked {
+    interface OperationFactory {
         Operation of(SimulationContext simulationContext, SeededRandom seededRandom);
     }
 
-    private static OperatorAction operation(Asked asked) {
+    private static OperatorAction operation(OperationFactory factory) {
         return (simulationContext, seededRandom, pool) ->
-                new Command.Operate(pool, asked.of(simulationContext, seededRandom), WHO);
+                new Command.Operate(pool, factory.of(simulationContext, seededRandom), REQUESTER);
     }
 
     private static Command otherSettings(
             SimulationContext simulationContext, SeededRandom seededRandom, PoolName pool) {
         List<SettingsOverrides> choices = simulationContext.runPlan().choices();
-        return new Command.SetPoolSettings(pool, choices.get(seededRandom.below(choices.size())), WHO);
+        return new Command.SetPoolSettings(pool, choices.get(seededRandom.below(choices.size())), REQUESTER);
     }
 
     private static Command eviction(SimulationContext simulationContext, SeededRandom seededRandom, PoolName pool) {
-        InstanceId whom = one(simulationContext, seededRandom);
+        InstanceId target = one(simulationContext, seededRandom);
         Optional<InstanceSnapshot> instance =
-                AppliedCommand.instance(simulationContext.referenceLog().latest(), pool, whom);
-        return new Command.Operate(pool, new Operation.Evict(whom, maybeRun(seededRandom, instance)), WHO);
+                AppliedCommand.instance(simulationContext.referenceLog().latest(), pool, target);
+        return new Command.Operate(pool, new Operation.Evict(target, maybeRun(seededRandom, instance)), REQUESTER);
     }
 
     /**

@@ -37,7 +37,7 @@ final class Operators {
 
     private void startFrom(int pool, Runnable then) {
         boolean last = pool == simulationContext.runPlan().pools() - 1;
-        ask(firstSettings(pool(pool)), last ? then : () -> startFrom(pool + 1, then));
+        send(firstSettings(pool(pool)), last ? then : () -> startFrom(pool + 1, then));
         if (last) {
             actLater();
         }
@@ -45,7 +45,7 @@ final class Operators {
 
     private Command firstSettings(PoolName pool) {
         return new Command.SetPoolSettings(
-                pool, simulationContext.runPlan().choices().get(0), OperatorAction.WHO);
+                pool, simulationContext.runPlan().choices().get(0), OperatorAction.REQUESTER);
     }
 
     private static PoolName pool(int number) {
@@ -54,7 +54,7 @@ final class Operators {
 
     /** Every node knows the newest rules by now. */
     void finalizeUpgrade() {
-        ask(new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber())), () -> {});
+        send(new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber())), () -> {});
     }
 
     void end() {
@@ -68,9 +68,9 @@ final class Operators {
     }
 
     /** Sets the initial settings in every pool again. */
-    void settle() {
+    void resetSettings() {
         for (int i = 0; i < simulationContext.runPlan().pools(); i++) {
-            ask(firstSettings(pool(i)), () -> {});
+            send(firstSettings(pool(i)), () -> {});
         }
     }
 
@@ -79,32 +79,32 @@ final class Operators {
         for (int i = 0; i < simulationContext.runPlan().pools(); i++) {
             PoolName pool = pool(i);
             AppliedCommand.held(simulationContext.referenceLog().latest(), pool).ifPresent(held -> {
-                Operation word = new Operation.Evict(held.grant().primary(), Optional.empty());
-                ask(new Command.Operate(pool, word, OperatorAction.WHO), () -> {});
+                Operation evict = new Operation.Evict(held.grant().primary(), Optional.empty());
+                send(new Command.Operate(pool, evict, OperatorAction.REQUESTER), () -> {});
             });
         }
     }
 
     /** Sets the longest possible lease in every pool. */
-    void lengthen() {
+    void setLongestLease() {
         for (int i = 0; i < simulationContext.runPlan().pools(); i++) {
-            ask(
+            send(
                     new Command.SetPoolSettings(
-                            pool(i), simulationContext.runPlan().longestLease(), OperatorAction.WHO),
+                            pool(i), simulationContext.runPlan().longestLease(), OperatorAction.REQUESTER),
                     () -> {});
         }
     }
 
     /** Reverts everything that prevents a primary, or would move it later. */
-    void restore() {
+    void revertOperations() {
         for (int i = 0; i < simulationContext.runPlan().pools(); i++) {
             PoolName pool = pool(i);
-            ask(new Command.Operate(pool, new Operation.Resume(), OperatorAction.WHO), () -> {});
-            ask(new Command.Operate(pool, new Operation.Unschedule(), OperatorAction.WHO), () -> {});
-            ask(firstSettings(pool), () -> {});
+            send(new Command.Operate(pool, new Operation.Resume(), OperatorAction.REQUESTER), () -> {});
+            send(new Command.Operate(pool, new Operation.Unschedule(), OperatorAction.REQUESTER), () -> {});
+            send(firstSettings(pool), () -> {});
             for (int each = 0; each < simulationContext.runPlan().instances(); each++) {
                 Operation uncordon = new Operation.Uncordon(new InstanceId(SimulatedInstances.instanceName(each)));
-                ask(new Command.Operate(pool, uncordon, OperatorAction.WHO), () -> {});
+                send(new Command.Operate(pool, uncordon, OperatorAction.REQUESTER), () -> {});
             }
         }
     }
@@ -118,12 +118,12 @@ final class Operators {
         if (over) {
             return;
         }
-        simulationContext.coverageReport().saw(CoverageItem.OPERATOR_ACTIONS);
+        simulationContext.coverageReport().count(CoverageItem.OPERATOR_ACTIONS);
         List<OperatorAction> actions = OperatorAction.ALL;
         PoolName pool = pool(seededRandom.below(simulationContext.runPlan().pools()));
         Command command =
                 actions.get(seededRandom.below(actions.size())).command(simulationContext, seededRandom, pool);
-        ask(command, afterwards(command, pool));
+        send(command, afterwards(command, pool));
         actLater();
     }
 
@@ -131,7 +131,7 @@ final class Operators {
         Optional<Operation> operation =
                 command instanceof Command.Operate operate ? Optional.of(operate.operation()) : Optional.empty();
         if (operation.filter(Operation.Delete.class::isInstance).isPresent()) {
-            return () -> ask(firstSettings(pool), () -> {});
+            return () -> send(firstSettings(pool), () -> {});
         }
         boolean setsClocks =
                 operation.filter(Operation.Schedule.class::isInstance).isPresent() && seededRandom.percent(15);
@@ -140,26 +140,26 @@ final class Operators {
 
     /** Sets the clocks ahead so far that a switchover that was just scheduled is too late. */
     private void setClocksAhead() {
-        simulationContext.runNarrative().tell(() -> "all wall clocks are set " + FAR_AHEAD_MILLIS + " ms ahead");
+        simulationContext.runNarrative().add(() -> "all wall clocks are set " + FAR_AHEAD_MILLIS + " ms ahead");
         for (SimulatedNode simulatedNode : cluster.nodes()) {
-            simulationContext.coverageReport().saw(CoverageItem.WALL_CLOCKS_SET);
+            simulationContext.coverageReport().count(CoverageItem.WALL_CLOCKS_SET);
             simulatedNode.setWallClockAtLeast(simulatedNode.wallMillis() + FAR_AHEAD_MILLIS);
         }
     }
 
-    private void ask(Command command, Runnable then) {
-        ask(command, then, over);
+    private void send(Command command, Runnable then) {
+        send(command, then, over);
     }
 
     /** Requests from before {@link #end} are not repeated after it. */
-    private void ask(Command command, Runnable then, boolean late) {
+    private void send(Command command, Runnable then, boolean late) {
         if (over && !late) {
             return;
         }
         List<SimulatedNode> simulatedNodes = cluster.nodes();
         SimulatedNode simulatedNode = simulatedNodes.get(seededRandom.below(simulatedNodes.size()));
         if (!simulatedNode.isUp()) {
-            simulationContext.simulatedTime().inMillis(50, () -> ask(command, then, late));
+            simulationContext.simulatedTime().inMillis(50, () -> send(command, then, late));
             return;
         }
         simulatedNode.whenAwake(() -> simulatedNode.submit(command, new CommandCallback() {
@@ -171,7 +171,7 @@ final class Operators {
 
             @Override
             public void failed(CommandFailure commandFailure) {
-                simulationContext.simulatedTime().inMillis(200, () -> ask(command, then, late));
+                simulationContext.simulatedTime().inMillis(200, () -> send(command, then, late));
             }
         }));
     }

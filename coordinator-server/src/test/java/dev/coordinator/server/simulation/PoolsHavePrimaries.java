@@ -20,6 +20,6 @@ final class PoolsHavePrimaries implements Rule {
 
     boolean holds(String pool) {
         return simulationContext.localLeases().isHeld(pool)
-                || simulatedInstances.members(pool).noneMatch(SimulatedClient::isWilling);
+                || simulatedInstances.members(pool).noneMatch(SimulatedClient::wantsLease);
     }
 }

@@ -15,7 +15,7 @@ final class ReadsAreLinearizable implements Rule {
         this.referenceLog = referenceLog;
     }
 
-    /** Begins a read and returns the entry that its result must include. */
+    /** Begins a read and returns the index that its result must include. */
     long begins() {
         return referenceLog.answeredUpTo();
     }

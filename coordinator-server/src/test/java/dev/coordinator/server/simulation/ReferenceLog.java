@@ -41,22 +41,22 @@ final class ReferenceLog {
     private List<LogInvariant> logInvariants;
     private byte[] origin = bytes(machine.snapshot());
     private final ReplicaComparison replicaComparison = new ReplicaComparison();
-    private final Watcher watcher;
+    private final Observer observer;
     private StateSnapshot latest = machine.snapshot();
     private long answeredUpTo;
     private long digest = 0xcbf29ce484222325L;
 
-    ReferenceLog(RunNarrative runNarrative, CoverageReport coverageReport, Watcher watcher) {
+    ReferenceLog(RunNarrative runNarrative, CoverageReport coverageReport, Observer observer) {
         this.runNarrative = runNarrative;
         this.coverageReport = coverageReport;
-        this.watcher = watcher;
+        this.observer = observer;
         this.logInvariants = LogInvariant.ofOneCluster(latest, coverageReport);
     }
 
     /** Counts events; decides nothing. */
     @FunctionalInterface
-    interface Watcher {
-        void saw(AppliedCommand appliedCommand);
+    interface Observer {
+        void count(AppliedCommand appliedCommand);
     }
 
     /**
@@ -64,17 +64,17 @@ final class ReferenceLog {
      *
      * @param keptUpTo the last entry of this log that the kept state contains
      */
-    void startNewLog(SimulatedLogEntry first, long keptUpTo, StateSnapshot kept, byte[] image, boolean unsafe) {
-        replaysAlike();
-        mix(image);
+    void startNewLog(SimulatedLogEntry first, long keptUpTo, StateSnapshot kept, byte[] snapshot, boolean unsafe) {
+        checkReplay();
+        mix(snapshot);
         StateSnapshot lost = latest;
-        origin = image;
-        machine = LeaseStateMachine.from(read(image));
+        origin = snapshot;
+        machine = LeaseStateMachine.from(read(snapshot));
         latest = machine.snapshot();
         answeredUpTo = 0;
         replicaComparison.startNewLog();
         entries.clear();
-        add(nothing(first));
+        add(noOp(first));
         logInvariants = LogInvariant.ofOneCluster(latest, coverageReport);
         RestoredCluster restoredCluster = new RestoredCluster(lost, kept, latest, keptUpTo, unsafe);
         lasting.forEach(logInvariant -> logInvariant.recovered(restoredCluster));
@@ -85,22 +85,22 @@ final class ReferenceLog {
             committedEntriesStay.committedAgain(index, at(index).entry(), entry);
             return;
         }
-        coverageReport.saw(CoverageItem.ENTRIES);
+        coverageReport.count(CoverageItem.ENTRIES);
         mix(entry.bytes());
-        add(entry.saysNothing() ? nothing(entry) : taken(index, entry));
+        add(entry.isNoOp() ? noOp(entry) : apply(index, entry));
     }
 
     private void add(Committed entry) {
         entries.add(entry);
-        replicaComparison.takes(entries.size(), latest);
+        replicaComparison.add(entries.size(), latest);
     }
 
-    private Committed nothing(SimulatedLogEntry entry) {
+    private Committed noOp(SimulatedLogEntry entry) {
         LogEntry empty = new LogEntry(new EntryTimestamp(ClusterTime.ZERO, 0), List.of());
         return new Committed(entry, empty, List.of(), List.of(), latest);
     }
 
-    private Committed taken(long index, SimulatedLogEntry entry) {
+    private Committed apply(long index, SimulatedLogEntry entry) {
         LogEntry logEntry = LogEntryCodec.decode(entry.bytes());
         List<Change> all = new ArrayList<>();
         List<CommandResult> commandResults = new ArrayList<>();
@@ -123,7 +123,7 @@ final class ReferenceLog {
         StateSnapshot before = latest;
         if (runNarrative.isEnabled()) {
             command.ifPresent(each ->
-                    runNarrative.tell(EventDescription.pool(each, before), () -> EventDescription.line(each, before)));
+                    runNarrative.add(EventDescription.pool(each, before), () -> EventDescription.line(each, before)));
         }
         Optional<CommandResult> commandResult =
                 machine.apply(entryTimestamp, commands, changes::add).stream().findFirst();
@@ -131,26 +131,26 @@ final class ReferenceLog {
                 index,
                 entryTimestamp,
                 entry,
-                command.flatMap(output -> commandResult.map(what -> new AppliedCommand.ProcessedCommand(output, what))),
+                command.flatMap(each -> commandResult.map(result -> new AppliedCommand.ProcessedCommand(each, result))),
                 changes,
                 before,
                 machine);
         latest = appliedCommand.after();
         if (runNarrative.isEnabled()) {
-            tellOutcome(appliedCommand);
+            narrateOutcome(appliedCommand);
         }
         lasting.forEach(logInvariant -> logInvariant.check(appliedCommand));
         logInvariants.forEach(logInvariant -> logInvariant.check(appliedCommand));
-        watcher.saw(appliedCommand);
+        observer.count(appliedCommand);
         all.addAll(changes);
         return commandResult;
     }
 
-    private void tellOutcome(AppliedCommand appliedCommand) {
+    private void narrateOutcome(AppliedCommand appliedCommand) {
         String at = "  at " + appliedCommand.now();
         appliedCommand.processed().ifPresent(processed -> {
             String pool = EventDescription.pool(processed.command(), appliedCommand.before());
-            runNarrative.tell(
+            runNarrative.add(
                     pool,
                     () -> at + ", entry " + appliedCommand.index() + ": "
                             + EventDescription.line(processed.commandResult()));
@@ -158,7 +158,7 @@ final class ReferenceLog {
         appliedCommand
                 .changes()
                 .forEach(change ->
-                        runNarrative.tell(change.pool().value(), () -> at + " " + EventDescription.line(change)));
+                        runNarrative.add(change.pool().value(), () -> at + " " + EventDescription.line(change)));
     }
 
     /** Views of all pools. */
@@ -199,17 +199,17 @@ final class ReferenceLog {
     }
 
     /** S8: results and changes of an entry. */
-    void agrees(String who, long index, List<CommandResult> commandResults, List<Change> changes) {
-        replicas.checkOutcome(who, index, commandResults, changes, at(index));
+    void checkAgreement(String node, long index, List<CommandResult> commandResults, List<Change> changes) {
+        replicas.checkOutcome(node, index, commandResults, changes, at(index));
     }
 
     /** S8: announced changes are part of the entry. */
-    void includes(String who, long index, List<Change> some) {
-        replicas.checkAnnounced(who, index, some, at(index).changes());
+    void checkAnnounced(String node, long index, List<Change> some) {
+        replicas.checkAnnounced(node, index, some, at(index).changes());
     }
 
     /** S8: the state after an entry, as values and in bytes. */
-    ReplicaComparison agreement() {
+    ReplicaComparison replicaComparison() {
         return replicaComparison;
     }
 
@@ -218,25 +218,25 @@ final class ReferenceLog {
      *
      * @return how many commands were applied again after the snapshot
      */
-    long replaysAlike() {
+    long checkReplay() {
         long decided = new ReplayedEqualsLive().check(origin, entries, bytes(latest));
-        coverageReport.saw(CoverageItem.REPLAYED, decided);
+        coverageReport.count(CoverageItem.REPLAYED, decided);
         return decided;
     }
 
-    static byte[] bytes(StateSnapshot image) {
+    static byte[] bytes(StateSnapshot snapshot) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            SnapshotCodec.write(new ReplicaSnapshot(image, RosterHistory.NONE), bytes);
+            SnapshotCodec.write(new ReplicaSnapshot(snapshot, RosterHistory.NONE), bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
 
-    static StateSnapshot read(byte[] image) {
+    static StateSnapshot read(byte[] snapshot) {
         try {
-            return SnapshotCodec.read(new ByteArrayInputStream(image)).state();
+            return SnapshotCodec.read(new ByteArrayInputStream(snapshot)).state();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,14 +5,11 @@ final class RejectionsChangeNothing implements LogInvariant {
 
     @Override
     public void check(AppliedCommand appliedCommand) {
-        if (appliedCommand.isRefused()
+        if (appliedCommand.isRejected()
                 && !(appliedCommand.before().equals(appliedCommand.after())
                         && appliedCommand.changes().isEmpty())) {
             throw broken(
-                    appliedCommand
-                            .speaker()
-                            .map(speaker -> speaker.pool().value())
-                            .orElse(""),
+                    appliedCommand.sender().map(sender -> sender.pool().value()).orElse(""),
                     appliedCommand.processed().orElseThrow() + " changed something");
         }
     }

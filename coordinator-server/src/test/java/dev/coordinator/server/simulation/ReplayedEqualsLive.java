@@ -38,7 +38,7 @@ final class ReplayedEqualsLive implements Rule {
     }
 
     private void replay(LeaseStateMachine state, Committed entry, int index) {
-        if (entry.entry().saysNothing()) {
+        if (entry.entry().isNoOp()) {
             return;
         }
         List<Change> changes = new ArrayList<>();

@@ -29,8 +29,8 @@ final class ReplicaComparison {
         }
     };
 
-    /** The reference log has applied the entry; this is the state after it. */
-    void takes(long index, StateSnapshot after) {
+    /** Adds the state of the reference log after an entry. */
+    void add(long index, StateSnapshot after) {
         recent.put(index, after);
         if (comparesStateAt(index)) {
             states.put(index, after);
@@ -60,20 +60,20 @@ final class ReplicaComparison {
         return index % BYTES_EVERY == 0;
     }
 
-    void agrees(String who, long index, StateSnapshot state) {
+    void checkAgreement(String node, long index, StateSnapshot state) {
         StateSnapshot mine = recent.getOrDefault(index, states.get(index));
         if (mine != null && !state.equals(mine)) {
-            throw RULE.broken(
-                    who + " has another state than the log says at entry " + index + ": " + state + " and not " + mine);
+            throw RULE.broken(node + " has another state than the log says at entry " + index + ": " + state
+                    + " and not " + mine);
         }
     }
 
     /** For states that are too old for the reference, the first node's bytes are the reference for the others. */
-    void agrees(String who, long index, byte[] image) {
+    void checkAgreement(String node, long index, byte[] snapshot) {
         StateSnapshot mine = recent.get(index);
-        byte[] known = bytes.computeIfAbsent(index, first -> mine == null ? image : ReferenceLog.bytes(mine));
-        if (!Arrays.equals(known, image)) {
-            throw RULE.broken(who + " has other bytes than the log says at entry " + index);
+        byte[] known = bytes.computeIfAbsent(index, first -> mine == null ? snapshot : ReferenceLog.bytes(mine));
+        if (!Arrays.equals(known, snapshot)) {
+            throw RULE.broken(node + " has other bytes than the log says at entry " + index);
         }
     }
 }

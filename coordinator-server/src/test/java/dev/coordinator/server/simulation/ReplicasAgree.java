@@ -12,17 +12,17 @@ final class ReplicasAgree implements Rule {
 
     /** A node has applied an entry. */
     void checkOutcome(
-            String who, long index, List<CommandResult> commandResults, List<Change> changes, Committed known) {
+            String node, long index, List<CommandResult> commandResults, List<Change> changes, Committed known) {
         if (!known.changes().equals(changes) || !known.commandResults().equals(commandResults)) {
-            throw broken(who + " has for entry " + index + " " + commandResults + " " + changes + " and not "
+            throw broken(node + " has for entry " + index + " " + commandResults + " " + changes + " and not "
                     + known.commandResults() + " " + known.changes());
         }
     }
 
     /** A node announces some changes of an entry. */
-    void checkAnnounced(String who, long index, List<Change> some, List<Change> known) {
+    void checkAnnounced(String node, long index, List<Change> some, List<Change> known) {
         if (!known.containsAll(some)) {
-            throw broken(who + " announces for entry " + index + " " + some + " which are not all in " + known);
+            throw broken(node + " announces for entry " + index + " " + some + " which are not all in " + known);
         }
     }
 }

@@ -44,8 +44,8 @@ final class ResponseMessages {
     }
 
     static long spread(NextCheckIn next, SeededRandom jitter) {
-        long most = next.exact() ? 0 : next.millis() / 10;
-        return Math.max(NextCheckIn.FLOOR_MILLIS, next.millis() + jitter.between(-most, most));
+        long max = next.exact() ? 0 : next.millis() / 10;
+        return Math.max(NextCheckIn.FLOOR_MILLIS, next.millis() + jitter.between(-max, max));
     }
 
     private static Map<Role, dev.coordinator.v1.Role> roles() {

@@ -32,10 +32,10 @@ final class ResponsesMatchTheLease implements LogInvariant {
     private void checkHolder(AppliedCommand appliedCommand, CommandResult.CheckInResult checkInResult) {
         PoolSnapshot pool = AppliedCommand.pool(appliedCommand.after(), checkInResult.pool())
                 .orElseThrow();
-        AppliedCommand.Speaker speaker = appliedCommand.speaker().orElseThrow();
+        AppliedCommand.Sender sender = appliedCommand.sender().orElseThrow();
         Optional<LeaseState.Held> own = AppliedCommand.held(pool)
-                .filter(held -> held.grant().primary().equals(speaker.instance())
-                        && held.grant().incarnation().equals(speaker.incarnationId())
+                .filter(held -> held.grant().primary().equals(sender.instance())
+                        && held.grant().incarnation().equals(sender.incarnationId())
                         && checkInResult
                                 .validity()
                                 .epoch()
@@ -43,7 +43,7 @@ final class ResponsesMatchTheLease implements LogInvariant {
         require(
                 own.isPresent(),
                 checkInResult.pool(),
-                () -> checkInResult.instance() + " (run " + speaker.incarnationId() + ") receives "
+                () -> checkInResult.instance() + " (run " + sender.incarnationId() + ") receives "
                         + checkInResult.validity() + ", and " + pool.leaseState() + " holds");
         long left = own.map(held -> held.deadline().millisSince(appliedCommand.now()))
                 .orElse(0L);
@@ -51,14 +51,14 @@ final class ResponsesMatchTheLease implements LogInvariant {
         boolean drains = pool.leaseState() instanceof LeaseState.Draining;
         boolean runsOut = pool.leaseState() instanceof LeaseState.Draining draining
                 && !draining.cause().isPlanned();
-        long most = runsOut
+        long max = runsOut
                 ? Math.max(0, Math.min(left, settings.leaseTtlMillis()) - settings.safetyMarginMillis())
                 : settings.leaseTtlMillis() - settings.safetyMarginMillis();
         require(
-                checkInResult.validity().validMillis() <= most
+                checkInResult.validity().validMillis() <= max
                         && (checkInResult.role() == Role.DRAINING ? drains : !runsOut),
                 checkInResult.pool(),
                 () -> checkInResult.instance() + " is " + checkInResult.role() + " for "
-                        + checkInResult.validity().validMillis() + " ms, of " + most);
+                        + checkInResult.validity().validMillis() + " ms, of " + max);
     }
 }

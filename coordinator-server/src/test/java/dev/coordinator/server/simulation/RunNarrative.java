@@ -11,20 +11,20 @@ import java.util.function.Supplier;
 final class RunNarrative {
 
     private final SimulatedTime simulatedTime;
-    private final int most;
+    private final int maxSentences;
     private final Deque<Sentence> sentences = new ArrayDeque<>();
 
-    /** @param most how many sentences are kept of each pool; 0 keeps none */
-    RunNarrative(SimulatedTime simulatedTime, int most) {
+    /** @param maxSentences how many sentences are kept of each pool; 0 keeps none */
+    RunNarrative(SimulatedTime simulatedTime, int maxSentences) {
         this.simulatedTime = simulatedTime;
-        this.most = most;
+        this.maxSentences = maxSentences;
     }
 
     /** Adds an event of one pool. */
-    void tell(String pool, Supplier<String> sentence) {
+    void add(String pool, Supplier<String> sentence) {
         if (isEnabled()) {
             sentences.addLast(new Sentence(simulatedTime.nowNanos(), pool, sentence.get()));
-            if (sentences.size() > 20 * most) {
+            if (sentences.size() > 20 * maxSentences) {
                 sentences.removeFirst();
             }
         }
@@ -32,19 +32,19 @@ final class RunNarrative {
 
     /** Whether sentences are kept. */
     boolean isEnabled() {
-        return most > 0;
+        return maxSentences > 0;
     }
 
     /** Adds an event of the cluster, which belongs to every pool. */
-    void tell(Supplier<String> sentence) {
-        tell("", sentence);
+    void add(Supplier<String> sentence) {
+        add("", sentence);
     }
 
     /** The latest sentences about one pool and the cluster; an empty name returns all. */
     String of(String pool) {
         Deque<String> lines = new ArrayDeque<>();
         var backwards = sentences.descendingIterator();
-        while (backwards.hasNext() && lines.size() < most) {
+        while (backwards.hasNext() && lines.size() < maxSentences) {
             Sentence sentence = backwards.next();
             if (pool.isEmpty() || sentence.pool.isEmpty() || sentence.pool.equals(pool)) {
                 lines.addFirst(sentence.toString());

@@ -14,11 +14,11 @@ import java.util.OptionalLong;
  *
  * @param intervalMillis approximate check-in interval
  * @param choices the settings among which operators choose; the first are active from the start
- * @param mostOffPpm largest clock error: as large as S1 allows for every one of the choices
+ * @param maxDriftPpm largest clock error: as large as S1 allows for every one of the choices
  * @param delayMillis the longest delay of a message without a fault
  * @param lossPerMille share of lost messages
- * @param doublingPerMille share of duplicated messages
- * @param trouble probability of each kind of fault, per mille
+ * @param duplicatePerMille share of duplicated messages
+ * @param faultsPerMille probability of each kind of fault, per mille
  * @param electionMillis how long followers wait for a leader before an election
  * @param faultyMillis how long faults occur; then the stable phase begins
  * @param loss whether all nodes are lost during the run, and what happens then
@@ -29,17 +29,17 @@ record RunPlan(
         int instances,
         long intervalMillis,
         List<SettingsOverrides> choices,
-        long mostOffPpm,
+        long maxDriftPpm,
         long delayMillis,
         int lossPerMille,
-        int doublingPerMille,
-        int trouble,
+        int duplicatePerMille,
+        int faultsPerMille,
         long electionMillis,
         long faultyMillis,
         Loss loss) {
 
     /** What the widest margin in use, 20 %, allows, rounded up. */
-    static final double MAX_OFF = 0.11;
+    static final double MAX_DRIFT = 0.11;
 
     /** Whether and how the cluster is lost. */
     enum Loss {
@@ -63,7 +63,7 @@ record RunPlan(
                 2 + seededRandom.below(4),
                 interval,
                 choices,
-                mostOff(choices),
+                maxDrift(choices),
                 Math.min(seededRandom.oneOf(2L, 5L, 20L, 60L), interval / 20),
                 seededRandom.oneOf(0, 5, 30, 100),
                 seededRandom.oneOf(0, 10, 50),
@@ -114,15 +114,15 @@ record RunPlan(
      * (TTL − margin)·(1 + x) < (TTL − 1 ms)·(1 − x) for every choice; timestamps are rounded by up to 1 ms. The result
      * is a little lower.
      */
-    private static long mostOff(List<SettingsOverrides> choices) {
-        double least = MAX_OFF;
+    private static long maxDrift(List<SettingsOverrides> choices) {
+        double min = MAX_DRIFT;
         for (SettingsOverrides choice : choices) {
             PoolSettings settings = choice.effective();
             double valid = settings.leaseTtlMillis() - settings.safetyMarginMillis();
             double lasts = settings.leaseTtlMillis() - 1.0;
-            least = Math.min(least, 0.98 * (lasts - valid) / (lasts + valid));
+            min = Math.min(min, 0.98 * (lasts - valid) / (lasts + valid));
         }
-        return (long) (Math.max(0, least) * 1_000_000);
+        return (long) (Math.max(0, min) * 1_000_000);
     }
 
     /** The longest possible lease, with an unchanged check-in interval and a margin of the same proportion. */

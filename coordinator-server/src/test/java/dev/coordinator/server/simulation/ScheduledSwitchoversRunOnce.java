@@ -23,11 +23,11 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
 
     private static final long MAX_LATE_MILLIS = 300_000;
 
-    private final Map<PoolName, Made> made = new HashMap<>();
+    private final Map<PoolName, Scheduled> scheduled = new HashMap<>();
     private final Map<PoolName, InstanceId> currentPrimaries = new HashMap<>();
 
     /** A scheduled switchover, with its time by cluster time and by the wall clock. */
-    private record Made(long dueMillis, long atWallMillis, Optional<InstanceId> to) {
+    private record Scheduled(long dueMillis, long atWallMillis, Optional<InstanceId> to) {
 
         boolean isTooLate(long wallMillis) {
             return wallMillis - atWallMillis > MAX_LATE_MILLIS;
@@ -37,7 +37,7 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
     @Override
     public void check(AppliedCommand appliedCommand) {
         appliedCommand.changes().forEach(change -> check(appliedCommand, change));
-        made.forEach((pool, each) -> {
+        scheduled.forEach((pool, each) -> {
             require(
                     each.dueMillis > appliedCommand.now().millis(),
                     pool,
@@ -55,8 +55,8 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
 
     private void check(AppliedCommand appliedCommand, Change change) {
         switch (change.kind()) {
-            case SWITCHOVER_SCHEDULED -> made.put(change.pool(), madeBy(appliedCommand, change));
-            case SWITCHOVER_BEGUN -> checkBegun(appliedCommand, change, over(appliedCommand, change));
+            case SWITCHOVER_SCHEDULED -> scheduled.put(change.pool(), scheduledBy(appliedCommand, change));
+            case SWITCHOVER_BEGUN -> checkBegun(appliedCommand, change, removeDue(appliedCommand, change));
             case SWITCHOVER_DROPPED -> checkDropped(appliedCommand, change);
             case GRANTED -> currentPrimaries.put(change.pool(), change.to().orElseThrow());
             case VACATED -> {
@@ -65,7 +65,7 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
                 }
             }
             case POOL_DELETED, POOL_REMOVED -> {
-                made.remove(change.pool());
+                scheduled.remove(change.pool());
                 currentPrimaries.remove(change.pool());
             }
             default -> {}
@@ -73,17 +73,17 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
     }
 
     /** Operators give the time by the leader's wall clock. */
-    private static Made madeBy(AppliedCommand appliedCommand, Change change) {
+    private static Scheduled scheduledBy(AppliedCommand appliedCommand, Change change) {
         Command.Operate operate =
                 (Command.Operate) appliedCommand.processed().orElseThrow().command();
         Operation.Schedule schedule = (Operation.Schedule) operate.operation();
         long ahead = schedule.atWallMillis() - change.wallMillis();
-        return new Made(appliedCommand.now().millis() + ahead, schedule.atWallMillis(), schedule.to());
+        return new Scheduled(appliedCommand.now().millis() + ahead, schedule.atWallMillis(), schedule.to());
     }
 
     /** The switchover, which must be due and is removed by this change. */
-    private Made over(AppliedCommand appliedCommand, Change change) {
-        Made due = made.remove(change.pool());
+    private Scheduled removeDue(AppliedCommand appliedCommand, Change change) {
+        Scheduled due = scheduled.remove(change.pool());
         if (due == null || due.dueMillis > appliedCommand.now().millis() || !due.to.equals(change.to())) {
             throw broken(
                     change.pool().value(),
@@ -105,34 +105,34 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
                             .isPresent(),
                     change.pool(),
                     "no operator cancelled the switchover");
-            made.remove(change.pool());
+            scheduled.remove(change.pool());
             return;
         }
-        Optional<ChangeCause> obstacle = obstacle(appliedCommand, change, over(appliedCommand, change));
+        Optional<ChangeCause> obstacle = obstacle(appliedCommand, change, removeDue(appliedCommand, change));
         require(
                 obstacle.equals(Optional.of(change.cause())),
                 change.pool(),
                 "a scheduled switchover is dropped, " + change.cause() + ", but the obstacle is " + obstacle);
     }
 
-    private void checkBegun(AppliedCommand appliedCommand, Change change, Made due) {
+    private void checkBegun(AppliedCommand appliedCommand, Change change, Scheduled due) {
         Optional<ChangeCause> obstacle = obstacle(appliedCommand, change, due);
         require(obstacle.isEmpty(), change.pool(), "a scheduled switchover begins despite " + obstacle);
         Optional<InstanceId> successor = AppliedCommand.pool(appliedCommand.after(), change.pool())
                 .map(PoolSnapshot::leaseState)
                 .filter(LeaseState.Draining.class::isInstance)
                 .flatMap(leaseState -> ((LeaseState.Draining) leaseState).successor());
-        Optional<InstanceId> expected = due.to.or(() -> settled(appliedCommand, change));
+        Optional<InstanceId> expected = due.to.or(() -> currentSuccessor(appliedCommand, change));
         require(
                 expected.isPresent()
                         ? successor.equals(expected)
-                        : fit(appliedCommand, change.pool()).anyMatch(each -> successor.equals(Optional.of(each))),
+                        : eligible(appliedCommand, change.pool()).anyMatch(each -> successor.equals(Optional.of(each))),
                 change.pool(),
                 "a scheduled switchover was scheduled to " + expected + ", and goes to " + successor);
     }
 
     /** Why it is impossible, in the order of the contract. */
-    private Optional<ChangeCause> obstacle(AppliedCommand appliedCommand, Change change, Made due) {
+    private Optional<ChangeCause> obstacle(AppliedCommand appliedCommand, Change change, Scheduled due) {
         if (due.isTooLate(change.wallMillis())) {
             return Optional.of(ChangeCause.TOO_LATE);
         }
@@ -140,7 +140,7 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
             return Optional.of(ChangeCause.NO_PRIMARY);
         }
         if (due.to.isEmpty()) {
-            return fit(appliedCommand, change.pool()).findAny().isPresent()
+            return eligible(appliedCommand, change.pool()).findAny().isPresent()
                     ? Optional.empty()
                     : Optional.of(ChangeCause.NO_SUCCESSOR);
         }
@@ -148,25 +148,25 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
         if (named.equals(currentPrimaries.get(change.pool()))) {
             return Optional.of(ChangeCause.PRIMARY_ALREADY);
         }
-        return fit(appliedCommand, change.pool()).anyMatch(named::equals)
+        return eligible(appliedCommand, change.pool()).anyMatch(named::equals)
                 ? Optional.empty()
                 : Optional.of(ChangeCause.TARGET_LOST);
     }
 
     /** The successor of a drain in progress, which is kept as long as it may be primary. */
-    private Optional<InstanceId> settled(AppliedCommand appliedCommand, Change change) {
-        boolean calledOff = appliedCommand
+    private Optional<InstanceId> currentSuccessor(AppliedCommand appliedCommand, Change change) {
+        boolean cancelled = appliedCommand
                 .changes(ChangeKind.DRAIN_CALLED_OFF)
                 .anyMatch(each -> each.pool().equals(change.pool()));
         return AppliedCommand.pool(appliedCommand.before(), change.pool())
                 .map(PoolSnapshot::leaseState)
-                .filter(leaseState -> leaseState instanceof LeaseState.Draining && !calledOff)
+                .filter(leaseState -> leaseState instanceof LeaseState.Draining && !cancelled)
                 .flatMap(leaseState -> ((LeaseState.Draining) leaseState).successor())
-                .filter(named -> fit(appliedCommand, change.pool()).anyMatch(named::equals));
+                .filter(named -> eligible(appliedCommand, change.pool()).anyMatch(named::equals));
     }
 
     /** Possible successors: live, electable, not cordoned, not evicted, and not the primary. */
-    private Stream<InstanceId> fit(AppliedCommand appliedCommand, PoolName name) {
+    private Stream<InstanceId> eligible(AppliedCommand appliedCommand, PoolName name) {
         return AppliedCommand.pool(appliedCommand.after(), name).stream()
                 .flatMap(pool -> pool.instances().stream()
                         .filter(instance ->

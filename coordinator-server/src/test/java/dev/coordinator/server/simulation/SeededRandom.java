@@ -38,8 +38,8 @@ final class SeededRandom implements RandomGenerator {
     }
 
     /** Both bounds are included. */
-    long between(long least, long most) {
-        return least + Long.remainderUnsigned(nextLong(), most - least + 1);
+    long between(long min, long max) {
+        return min + Long.remainderUnsigned(nextLong(), max - min + 1);
     }
 
     boolean percent(int ofHundred) {

@@ -19,7 +19,7 @@ final class Seeds {
     private final AtomicLong next;
     private final int cores;
 
-    /** The first seed. */
+    /** Begins with the seed {@code first}. */
     Seeds(long first, int cores) {
         this.next = new AtomicLong(first);
         this.cores = cores;

@@ -15,28 +15,28 @@ import java.util.Optional;
 
 /**
  * Shell loop: a client without an incarnation or sequence numbers that sends one request at a time. Its lease counts
- * from the moment it built the request. After a failure it waits until the request can't be on its way any more.
+ * from the moment it built the request. After a failure it waits until the request can't be in transit any more.
  */
 final class ShellLoopClient extends SimulatedClient {
 
-    private long composed;
-    private long composedNanos;
+    private long requestNumber;
+    private long builtNanos;
     private boolean electable = true;
     private boolean settled;
 
-    ShellLoopClient(Surroundings around, SimulatedMember simulatedMember) {
-        super(around, simulatedMember);
+    ShellLoopClient(ClientEnvironment environment, SimulatedMember simulatedMember) {
+        super(environment, simulatedMember);
     }
 
     /** The last request of a predecessor with the same id must not arrive after its first one. */
     @Override
     void start() {
-        inMillis(instance().hasStarted() ? patienceMillis() : 1, this::checkIn);
+        inMillis(instance().hasStarted() ? requestTimeoutMillis() : 1, this::checkIn);
     }
 
     /** Longer than a request can be delayed: two nodes suspended one after the other, and an election. */
-    private long patienceMillis() {
-        return 2 * world().runPlan().electionMillis() + 2 * ClusterFaults.MAX_PAUSE_MILLIS + 1_000;
+    private long requestTimeoutMillis() {
+        return 2 * context().runPlan().electionMillis() + 2 * ClusterFaults.MAX_PAUSE_MILLIS + 1_000;
     }
 
     /** From now on it only renews. */
@@ -45,14 +45,14 @@ final class ShellLoopClient extends SimulatedClient {
     }
 
     private void checkIn() {
-        int roll = chance().below(100);
+        int roll = random().below(100);
         electable = settled || (roll < 6) != electable;
         boolean release = roll > 94 && !settled;
         if (release || !electable) {
-            world().localLeases().forgets(this);
+            context().localLeases().drop(this);
         }
-        composedNanos = clock().nanos();
-        long number = ++composed;
+        builtNanos = clock().nanos();
+        long number = ++requestNumber;
         submit(
                 number,
                 new Command.CheckIn(
@@ -68,35 +68,36 @@ final class ShellLoopClient extends SimulatedClient {
                         ReportedEpoch.UNSPECIFIED,
                         release,
                         true));
-        inMillis(patienceMillis(), () -> {
-            if (composed == number) {
-                moveOn();
+        inMillis(requestTimeoutMillis(), () -> {
+            if (requestNumber == number) {
+                switchNode();
                 checkIn();
             }
         });
     }
 
     @Override
-    void decided(long seq, CommandResult commandResult) {
-        if (seq != composed) {
+    void completed(long seq, CommandResult commandResult) {
+        if (seq != requestNumber) {
             return;
         }
-        composed++;
+        requestNumber++;
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-            world().runNarrative().tell(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
-            believe(checkInResult);
-            inMillis(ResponseMessages.spread(checkInResult.next(), chance()), this::checkIn);
+            context().runNarrative().add(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
+            acceptLease(checkInResult);
+            inMillis(ResponseMessages.spread(checkInResult.next(), random()), this::checkIn);
         } else {
-            world().localLeases().forgets(this);
-            inMillis(world().runPlan().intervalMillis(), this::checkIn);
+            context().localLeases().drop(this);
+            inMillis(context().runPlan().intervalMillis(), this::checkIn);
         }
     }
 
-    private void believe(CommandResult.CheckInResult checkInResult) {
+    private void acceptLease(CommandResult.CheckInResult checkInResult) {
         if (checkInResult.role() == Role.PRIMARY || checkInResult.role() == Role.DRAINING) {
-            long end = composedNanos + checkInResult.validity().validMillis() * SimulatedTime.MILLI;
-            world().localLeases()
-                    .believes(
+            long end = builtNanos + checkInResult.validity().validMillis() * SimulatedTime.MILLI;
+            context()
+                    .localLeases()
+                    .hold(
                             this,
                             checkInResult
                                     .validity()
@@ -105,31 +106,31 @@ final class ShellLoopClient extends SimulatedClient {
                                     .orElse(0L),
                             clock().trueNanos(end));
         } else {
-            world().localLeases().forgets(this);
+            context().localLeases().drop(this);
         }
     }
 
     @Override
     void failed(long seq, Optional<CommandFailure> commandFailure) {
-        if (seq == composed
+        if (seq == requestNumber
                 && commandFailure.filter(CommandFailure::isRetrySafe).isPresent()) {
-            composed++;
+            requestNumber++;
             inMillis(200, this::checkIn);
         }
     }
 
     @Override
     void nudged() {
-        // A shell loop has no stream for notifications.
+        // A shell loop has no session, so it receives no nudges.
     }
 
     @Override
-    boolean isWilling() {
+    boolean wantsLease() {
         return false;
     }
 
     @Override
-    boolean countsApartFrom(SimulatedClient other) {
+    boolean isRivalOf(SimulatedClient other) {
         return !other.instance().equals(instance());
     }
 

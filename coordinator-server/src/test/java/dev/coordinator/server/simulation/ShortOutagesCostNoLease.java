@@ -14,11 +14,11 @@ final class ShortOutagesCostNoLease implements Rule {
     /** How long the first successful attempt may take when a lease has almost ended. */
     private static final long ATTEMPT_MILLIS = 400;
 
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
 
     private final SimulationContext simulationContext;
     private final Cluster cluster;
-    private List<LocalLeases.Belief> primaries = List.of();
+    private List<LocalLeases.LocalLease> primaries = List.of();
     private long decidesAgainNanos = Long.MAX_VALUE;
     private boolean over;
 
@@ -32,12 +32,12 @@ final class ShortOutagesCostNoLease implements Rule {
      *
      * @return how long it takes until all instances have checked in again; 0 if leases are too short for the test
      */
-    long begins() {
+    long begin() {
         primaries = simulationContext.localLeases().now().stream()
                 .filter(this::mustLast)
                 .toList();
         long outlasted = primaries.stream()
-                .mapToLong(belief -> outlastsMillis(settings(belief)))
+                .mapToLong(lease -> outlastsMillis(settings(lease)))
                 .min()
                 .orElse(0);
         long millis = outlasted - simulationContext.runPlan().electionMillis();
@@ -47,47 +47,47 @@ final class ShortOutagesCostNoLease implements Rule {
         }
         simulationContext
                 .runNarrative()
-                .tell(() -> "nothing is decided for " + millis + " ms, and until a leader is elected");
+                .add(() -> "nothing is decided for " + millis + " ms, and until a leader is elected");
         cluster.fail();
         simulationContext.simulatedTime().inMillis(millis, () -> {
             cluster.heal();
-            look(Optional.empty(), 0);
+            poll(Optional.empty(), 0);
         });
         return millis + 5 * simulationContext.runPlan().electionMillis() + ATTEMPT_MILLIS;
     }
 
     /** The old leader may still commit what it had, and be replaced. */
-    private void look(Optional<SimulatedNode> ledBy, long size) {
+    private void poll(Optional<SimulatedNode> ledBy, long size) {
         Optional<SimulatedNode> leader = cluster.leader();
         if (leader.isEmpty() || !leader.equals(ledBy)) {
             decidesAgainNanos = Long.MAX_VALUE;
-            lookAgain(leader, simulationContext.referenceLog().size());
+            pollAgain(leader, simulationContext.referenceLog().size());
         } else {
             if (simulationContext.referenceLog().size() > size) {
                 decidesAgainNanos = Math.min(decidesAgainNanos, simulationContext.now());
             }
-            lookAgain(leader, size);
+            pollAgain(leader, size);
         }
     }
 
-    private void lookAgain(Optional<SimulatedNode> ledBy, long size) {
+    private void pollAgain(Optional<SimulatedNode> ledBy, long size) {
         if (!over) {
-            simulationContext.simulatedTime().inMillis(LOOK_MILLIS, () -> look(ledBy, size));
+            simulationContext.simulatedTime().inMillis(POLL_MILLIS, () -> poll(ledBy, size));
         }
     }
 
-    void isOver() {
+    void end() {
         over = true;
-        for (LocalLeases.Belief before : primaries) {
+        for (LocalLeases.LocalLease before : primaries) {
             long leftMillis = Math.max(0, before.untilNanos() - decidesAgainNanos) / SimulatedTime.MILLI;
             if (leftMillis >= ATTEMPT_MILLIS) {
-                simulationContext.coverageReport().saw(CoverageItem.OUTAGES_OUTLASTED);
+                simulationContext.coverageReport().count(CoverageItem.OUTAGES_SURVIVED);
                 boolean lasts = simulationContext.localLeases().now().stream()
-                        .anyMatch(now -> now.who() == before.who() && now.epoch() == before.epoch());
+                        .anyMatch(now -> now.holder() == before.holder() && now.epoch() == before.epoch());
                 require(
                         lasts,
                         pool(before),
-                        () -> before.who() + " lost epoch " + before.epoch() + ", which had " + leftMillis
+                        () -> before.holder() + " lost epoch " + before.epoch() + ", which had " + leftMillis
                                 + " ms left when there was a leader again");
             }
         }
@@ -97,21 +97,21 @@ final class ShortOutagesCostNoLease implements Rule {
      * Shell loops retry too rarely. And no primary keeps its lease against a failback to an instance of higher
      * priority.
      */
-    private boolean mustLast(LocalLeases.Belief belief) {
-        return belief.who() instanceof LibraryClient && !settings(belief).failback();
+    private boolean mustLast(LocalLeases.LocalLease lease) {
+        return lease.holder() instanceof LibraryClient && !settings(lease).failback();
     }
 
-    private PoolSettings settings(LocalLeases.Belief belief) {
+    private PoolSettings settings(LocalLeases.LocalLease lease) {
         return simulationContext
                 .referenceLog()
                 .machine()
-                .view(pool(belief))
+                .view(pool(lease))
                 .orElseThrow()
                 .settings();
     }
 
-    private static PoolName pool(LocalLeases.Belief belief) {
-        return new PoolName(belief.who().pool());
+    private static PoolName pool(LocalLeases.LocalLease lease) {
+        return new PoolName(lease.holder().pool());
     }
 
     private long outlastsMillis(PoolSettings settings) {

@@ -21,17 +21,17 @@ abstract class SimulatedClient {
     private boolean dead;
     private long suspendedUntilNanos;
 
-    SimulatedClient(Surroundings around, SimulatedMember simulatedMember) {
-        this.simulationContext = around.simulationContext();
-        this.simulatedNetwork = around.simulatedNetwork();
-        this.seededRandom = around.seededRandom();
+    SimulatedClient(ClientEnvironment environment, SimulatedMember simulatedMember) {
+        this.simulationContext = environment.simulationContext();
+        this.simulatedNetwork = environment.simulatedNetwork();
+        this.seededRandom = environment.seededRandom();
         this.simulatedMember = simulatedMember;
-        this.clock = around.clock();
+        this.clock = environment.clock();
         this.node = seededRandom.below(simulationContext.runPlan().nodes());
     }
 
     /** Environment of a client. */
-    record Surroundings(
+    record ClientEnvironment(
             SimulationContext simulationContext,
             SimulatedNetwork simulatedNetwork,
             SeededRandom seededRandom,
@@ -40,31 +40,31 @@ abstract class SimulatedClient {
     /** Connection to the nodes. */
     static final class Link {
         long cutUntilNanos;
-        long deafUntilNanos;
-        long heldUntilNanos;
+        long responsesLostUntilNanos;
+        long requestsDelayedUntilNanos;
     }
 
     abstract void start();
 
     /** Receives the result of a command. */
-    abstract void decided(long seq, CommandResult commandResult);
+    abstract void completed(long seq, CommandResult commandResult);
 
-    /** There was no result; empty if the connection to the node is broken. */
+    /** Receives a failure; empty if the connection to the node is broken. */
     abstract void failed(long seq, Optional<CommandFailure> commandFailure);
 
-    /** Receives a notification to check in now. */
+    /** Receives a nudge. */
     abstract void nudged();
 
-    abstract boolean countsApartFrom(SimulatedClient other);
+    abstract boolean isRivalOf(SimulatedClient other);
 
-    /** Whether it would accept to be primary. */
-    abstract boolean isWilling();
+    /** Whether it would accept the lease. */
+    abstract boolean wantsLease();
 
-    final SimulationContext world() {
+    final SimulationContext context() {
         return simulationContext;
     }
 
-    final SeededRandom chance() {
+    final SeededRandom random() {
         return seededRandom;
     }
 
@@ -89,7 +89,7 @@ abstract class SimulatedClient {
     }
 
     /** Switches to the next node, as the library does: so it misses the leader for one round at most. */
-    public final void moveOn() {
+    public final void switchNode() {
         node = (node + 1) % simulationContext.runPlan().nodes();
     }
 
@@ -104,7 +104,7 @@ abstract class SimulatedClient {
     /** Kills it at once; its lease ends with it. */
     void kill() {
         dead = true;
-        simulationContext.localLeases().forgets(this);
+        simulationContext.localLeases().drop(this);
     }
 
     final void suspend(long nanos) {

@@ -15,14 +15,14 @@ final class SimulatedInstances {
     private final SimulatedNetwork simulatedNetwork;
     private final SeededRandom seededRandom;
     private final List<SimulatedMember> simulatedMembers = new ArrayList<>();
-    private final boolean callable;
+    private final boolean sendsNudges;
 
     SimulatedInstances(
             SimulationContext simulationContext, SimulatedNetwork simulatedNetwork, SeededRandom seededRandom) {
         this.simulationContext = simulationContext;
         this.simulatedNetwork = simulatedNetwork;
         this.seededRandom = seededRandom;
-        this.callable = seededRandom.percent(60);
+        this.sendsNudges = seededRandom.percent(60);
         for (int pool = 0; pool < simulationContext.runPlan().pools(); pool++) {
             for (int i = 0; i < simulationContext.runPlan().instances(); i++) {
                 simulatedMembers.add(new SimulatedMember(
@@ -49,10 +49,10 @@ final class SimulatedInstances {
      */
     private SimulatedMember.Kind kind(int number) {
         if (number < 2 || seededRandom.percent(70)) {
-            return SimulatedMember.Kind.MEMBER;
+            return SimulatedMember.Kind.LIBRARY;
         }
         boolean isLost = simulationContext.runPlan().loss() != RunPlan.Loss.NONE;
-        return seededRandom.percent(isLost ? 30 : 60) ? SimulatedMember.Kind.BARE : SimulatedMember.Kind.LIAR;
+        return seededRandom.percent(isLost ? 30 : 60) ? SimulatedMember.Kind.BARE : SimulatedMember.Kind.DISHONEST;
     }
 
     void start() {
@@ -64,22 +64,22 @@ final class SimulatedInstances {
                                     1, 2 * simulationContext.runPlan().intervalMillis()),
                             () -> {
                                 if (!simulatedMember.hasStarted()) {
-                                    starts(simulatedMember);
+                                    startClient(simulatedMember);
                                 }
                             });
         }
     }
 
-    SimulatedClient starts(SimulatedMember simulatedMember) {
-        long most = simulationContext.runPlan().mostOffPpm();
-        long rate = seededRandom.percent(40) ? -most : seededRandom.between(-most, most);
-        if (Math.abs(rate) * 2 > most) {
-            simulationContext.coverageReport().saw(CoverageItem.CLOCKS_OFF);
+    SimulatedClient startClient(SimulatedMember simulatedMember) {
+        long maxDrift = simulationContext.runPlan().maxDriftPpm();
+        long rate = seededRandom.percent(40) ? -maxDrift : seededRandom.between(-maxDrift, maxDrift);
+        if (Math.abs(rate) * 2 > maxDrift) {
+            simulationContext.coverageReport().count(CoverageItem.CLOCKS_DRIFTING);
         }
         DriftingClock clock =
                 new DriftingClock(simulationContext.simulatedTime(), seededRandom.between(0, 1L << 40), rate);
-        return simulatedMember.starts(
-                new SimulatedClient.Surroundings(simulationContext, simulatedNetwork, seededRandom.fork(), clock));
+        return simulatedMember.startClient(
+                new SimulatedClient.ClientEnvironment(simulationContext, simulatedNetwork, seededRandom.fork(), clock));
     }
 
     /** Starts a client for every instance that has none, within two intervals. */
@@ -92,7 +92,7 @@ final class SimulatedInstances {
                                     1, 2 * simulationContext.runPlan().intervalMillis()),
                             () -> {
                                 if (simulatedMember.alive().isEmpty()) {
-                                    starts(simulatedMember);
+                                    startClient(simulatedMember);
                                 }
                             });
         }
@@ -112,13 +112,13 @@ final class SimulatedInstances {
                 .map(LibraryClient.class::cast);
     }
 
-    /** Notifications from the sessions of a node. They may be lost, and grant nothing. */
-    void hear(AppliedChanges appliedChanges) {
-        if (!callable) {
+    /** Sends the nudges of a node's sessions. They may be lost, and grant nothing. */
+    void sendNudges(AppliedChanges appliedChanges) {
+        if (!sendsNudges) {
             return;
         }
         for (Change change : appliedChanges.changes()) {
-            called(change)
+            nudgeTarget(change)
                     .ifPresent(id -> alive().filter(simulatedClient -> simulatedClient.node()
                                     == appliedChanges.by().number())
                             .filter(simulatedClient ->
@@ -132,7 +132,7 @@ final class SimulatedInstances {
         }
     }
 
-    private static Optional<InstanceId> called(Change change) {
+    private static Optional<InstanceId> nudgeTarget(Change change) {
         return switch (change.kind()) {
             case DESIGNATED -> change.to();
             case DRAINING -> change.from();

@@ -38,7 +38,7 @@ final class SimulatedLogEntry {
         return clockNanos;
     }
 
-    boolean saysNothing() {
+    boolean isNoOp() {
         return bytes.length == 0;
     }
 

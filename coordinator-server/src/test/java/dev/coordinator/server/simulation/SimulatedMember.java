@@ -17,9 +17,9 @@ final class SimulatedMember {
 
     /** Kind of client. */
     enum Kind {
-        MEMBER,
+        LIBRARY,
         BARE,
-        LIAR
+        DISHONEST
     }
 
     SimulatedMember(String pool, String id, int priority, Kind kind, boolean keepsFile) {
@@ -31,15 +31,15 @@ final class SimulatedMember {
     }
 
     /** Starts another client, whatever happened to the last one. */
-    SimulatedClient starts(SimulatedClient.Surroundings around) {
+    SimulatedClient startClient(SimulatedClient.ClientEnvironment environment) {
         simulatedClients.removeIf(simulatedClient -> !simulatedClient.isAlive());
         SimulatedClient simulatedClient = switch (kind) {
-            case MEMBER -> new LibraryClient(around, this, file);
-            case BARE -> new ShellLoopClient(around, this);
-            case LIAR -> new DishonestClient(around, this);
+            case LIBRARY -> new LibraryClient(environment, this, file);
+            case BARE -> new ShellLoopClient(environment, this);
+            case DISHONEST -> new DishonestClient(environment, this);
         };
         simulatedClients.add(simulatedClient);
-        around.simulationContext().runNarrative().tell(pool, () -> simulatedClient + " starts");
+        environment.simulationContext().runNarrative().add(pool, () -> simulatedClient + " starts");
         simulatedClient.start();
         started++;
         return simulatedClient;

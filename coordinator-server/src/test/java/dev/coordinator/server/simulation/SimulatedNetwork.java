@@ -12,7 +12,7 @@ final class SimulatedNetwork {
     private final SimulationContext simulationContext;
     private final Cluster cluster;
     private final SeededRandom seededRandom;
-    private boolean calm;
+    private boolean stable;
 
     SimulatedNetwork(SimulationContext simulationContext, Cluster cluster, SeededRandom seededRandom) {
         this.simulationContext = simulationContext;
@@ -21,50 +21,50 @@ final class SimulatedNetwork {
     }
 
     /** From now on no message is lost, duplicated or late. */
-    void calmDown() {
-        calm = true;
+    void stabilize() {
+        stable = true;
     }
 
     void submit(SimulatedClient from, long seq, Command command) {
-        simulationContext.coverageReport().saw(CoverageItem.CHECK_INS);
-        boolean orderly = from instanceof ShellLoopClient;
-        if (isLost(from.link().cutUntilNanos, orderly)) {
+        simulationContext.coverageReport().count(CoverageItem.CHECK_INS);
+        boolean reliable = from instanceof ShellLoopClient;
+        if (isLost(from.link().cutUntilNanos, reliable)) {
             return;
         }
-        simulationContext.simulatedTime().at(arrival(from, orderly), () -> arrive(from, seq, command));
-        if (!orderly
-                && !calm
-                && seededRandom.perMille(simulationContext.runPlan().doublingPerMille())) {
-            simulationContext.coverageReport().saw(CoverageItem.MESSAGES_DOUBLED);
+        simulationContext.simulatedTime().at(arrival(from, reliable), () -> arrive(from, seq, command));
+        if (!reliable
+                && !stable
+                && seededRandom.perMille(simulationContext.runPlan().duplicatePerMille())) {
+            simulationContext.coverageReport().count(CoverageItem.MESSAGES_DUPLICATED);
             simulationContext.simulatedTime().at(arrival(from, false), () -> arrive(from, seq, command));
         }
     }
 
-    private boolean isLost(long cutUntilNanos, boolean orderly) {
+    private boolean isLost(long cutUntilNanos, boolean reliable) {
         boolean lost = cutUntilNanos > simulationContext.now()
-                || (!calm
-                        && !orderly
+                || (!stable
+                        && !reliable
                         && seededRandom.perMille(simulationContext.runPlan().lossPerMille()));
         if (lost) {
-            simulationContext.coverageReport().saw(CoverageItem.MESSAGES_LOST);
+            simulationContext.coverageReport().count(CoverageItem.MESSAGES_LOST);
         }
         return lost;
     }
 
-    private long arrival(SimulatedClient from, boolean orderly) {
-        long at = simulationContext.now() + delay(orderly);
-        return orderly ? at : Math.max(at, from.link().heldUntilNanos);
+    private long arrival(SimulatedClient from, boolean reliable) {
+        long at = simulationContext.now() + delay(reliable);
+        return reliable ? at : Math.max(at, from.link().requestsDelayedUntilNanos);
     }
 
-    private long delay(boolean orderly) {
-        long most = simulationContext.runPlan().delayMillis() * SimulatedTime.MILLI;
-        if (!calm
-                && !orderly
-                && seededRandom.perMille(simulationContext.runPlan().doublingPerMille())) {
-            simulationContext.coverageReport().saw(CoverageItem.MESSAGES_LATE);
-            return seededRandom.between(most, 10 * most + 500 * SimulatedTime.MILLI);
+    private long delay(boolean reliable) {
+        long max = simulationContext.runPlan().delayMillis() * SimulatedTime.MILLI;
+        if (!stable
+                && !reliable
+                && seededRandom.perMille(simulationContext.runPlan().duplicatePerMille())) {
+            simulationContext.coverageReport().count(CoverageItem.MESSAGES_LATE);
+            return seededRandom.between(max, 10 * max + 500 * SimulatedTime.MILLI);
         }
-        return seededRandom.between(most / 8, most);
+        return seededRandom.between(max / 8, max);
     }
 
     private void arrive(SimulatedClient from, long seq, Command command) {
@@ -76,31 +76,31 @@ final class SimulatedNetwork {
         simulatedNode.whenAwake(() -> simulatedNode.submit(command, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
-                simulationContext.coverageReport().saw(CoverageItem.COMMANDS);
+                simulationContext.coverageReport().count(CoverageItem.COMMANDS);
                 simulationContext.referenceLog().answered(logIndex, command, commandResult);
-                answer(from, () -> from.decided(seq, commandResult));
+                respond(from, () -> from.completed(seq, commandResult));
             }
 
             @Override
             public void failed(CommandFailure commandFailure) {
                 if (commandFailure == CommandFailure.OUTCOME_UNKNOWN) {
-                    simulationContext.coverageReport().saw(CoverageItem.OUTCOMES_UNKNOWN);
+                    simulationContext.coverageReport().count(CoverageItem.OUTCOMES_UNKNOWN);
                 }
-                answer(from, () -> from.failed(seq, Optional.of(commandFailure)));
+                respond(from, () -> from.failed(seq, Optional.of(commandFailure)));
             }
         }));
     }
 
-    private void answer(SimulatedClient to, Runnable answer) {
-        boolean orderly = to instanceof ShellLoopClient;
-        if (isLost(Math.max(to.link().cutUntilNanos, to.link().deafUntilNanos), orderly)) {
+    private void respond(SimulatedClient to, Runnable response) {
+        boolean reliable = to instanceof ShellLoopClient;
+        if (isLost(Math.max(to.link().cutUntilNanos, to.link().responsesLostUntilNanos), reliable)) {
             return;
         }
-        simulationContext.simulatedTime().in(delay(orderly), () -> to.run(answer));
-        if (!orderly
-                && !calm
-                && seededRandom.perMille(simulationContext.runPlan().doublingPerMille())) {
-            simulationContext.simulatedTime().in(delay(false), () -> to.run(answer));
+        simulationContext.simulatedTime().in(delay(reliable), () -> to.run(response));
+        if (!reliable
+                && !stable
+                && seededRandom.perMille(simulationContext.runPlan().duplicatePerMille())) {
+            simulationContext.simulatedTime().in(delay(false), () -> to.run(response));
         }
     }
 }

@@ -33,9 +33,9 @@ final class SimulatedNode {
 
     private static final QuotaKey CALLERS = new QuotaKey("callers");
 
-    private static final AdmissionPolicy ROOMY = new AdmissionPolicy(10_000, 1 << 24);
+    private static final AdmissionPolicy LARGE_QUEUE = new AdmissionPolicy(10_000, 1 << 24);
     static final long WALL_CLOCK_MILLIS = 1_700_000_000_000L;
-    private static final long REVIEW_MILLIS = 100;
+    private static final long TICK_MILLIS = 100;
 
     private final SimulationContext simulationContext;
     private final Cluster cluster;
@@ -49,7 +49,7 @@ final class SimulatedNode {
     private int generation;
     private long pausedUntilNanos;
     private long wallOffMillis;
-    private long agreedUpTo;
+    private long comparedUpTo;
 
     SimulatedNode(
             SimulationContext simulationContext,
@@ -87,7 +87,7 @@ final class SimulatedNode {
         return disk;
     }
 
-    SeededRandom chance() {
+    SeededRandom random() {
         return seededRandom;
     }
 
@@ -111,7 +111,7 @@ final class SimulatedNode {
     void boot() {
         generation++;
         CommandPipeline commandPipeline =
-                new CommandPipeline(ROOMY, clock::nanos, this::wallMillis, this::soon, LogMetrics.NONE);
+                new CommandPipeline(LARGE_QUEUE, clock::nanos, this::wallMillis, this::soon, LogMetrics.NONE);
         Ticker ticker = new Ticker(commandPipeline, new NodeTimer(this));
         ChangesAreTheSameEverywhere changes = new ChangesAreTheSameEverywhere(simulationContext, cluster, this);
         Replica replica = new Replica(
@@ -125,13 +125,13 @@ final class SimulatedNode {
         ReplicaReader reads = new ReplicaReader(commandPipeline, replica, this::soon, clock::nanos);
         ReplicaReader atOnce = new ReplicaReader(commandPipeline, replica, Runnable::run, clock::nanos);
         running = Optional.of(new Running(commandPipeline, replica, log, reads, atOnce));
-        agreedUpTo = 0;
+        comparedUpTo = 0;
         if (disk.snapshotIndex() > 0) {
-            simulationContext.coverageReport().saw(CoverageItem.RESTARTS_FROM_SNAPSHOT);
+            simulationContext.coverageReport().count(CoverageItem.RESTARTS_FROM_SNAPSHOT);
             install(disk.snapshotIndex(), disk.snapshot());
         }
         commandPipeline.connect(log, new SimulatedPeers(simulationContext, cluster, this, generation), changes);
-        review();
+        tick();
     }
 
     /** Its monotonic clock. */
@@ -154,12 +154,12 @@ final class SimulatedNode {
         wallOffMillis += Math.max(0, millis - wallMillis());
     }
 
-    private void review() {
+    private void tick() {
         running.ifPresent(parts -> {
             parts.commandPipeline().tick();
             parts.reads().tick();
         });
-        inNanos(REVIEW_MILLIS * SimulatedTime.MILLI, this::review);
+        inNanos(TICK_MILLIS * SimulatedTime.MILLI, this::tick);
     }
 
     void crash() {
@@ -170,9 +170,9 @@ final class SimulatedNode {
     }
 
     /** Suspends the node. Everything that was due runs afterwards. */
-    void pause(long nanos, boolean clockStands) {
+    void pause(long nanos, boolean clockStops) {
         pausedUntilNanos = simulationContext.now() + nanos;
-        if (clockStands) {
+        if (clockStops) {
             clock.stop();
             simulationContext.simulatedTime().in(nanos, clock::resume);
         }
@@ -185,8 +185,8 @@ final class SimulatedNode {
 
     /** Runs the task unless the node crashes before; after the pause if the node is suspended then. */
     void inNanos(long nanos, Runnable what) {
-        int born = generation;
-        simulationContext.simulatedTime().in(nanos, () -> run(born, what));
+        int ownerGeneration = generation;
+        simulationContext.simulatedTime().in(nanos, () -> run(ownerGeneration, what));
     }
 
     void soon(Runnable what) {
@@ -198,12 +198,12 @@ final class SimulatedNode {
         run(generation, what);
     }
 
-    private void run(int born, Runnable what) {
-        if (born != generation) {
+    private void run(int ownerGeneration, Runnable what) {
+        if (ownerGeneration != generation) {
             return;
         }
         if (isPaused()) {
-            simulationContext.simulatedTime().at(pausedUntilNanos, () -> run(born, what));
+            simulationContext.simulatedTime().at(pausedUntilNanos, () -> run(ownerGeneration, what));
         } else {
             what.run();
         }
@@ -214,7 +214,7 @@ final class SimulatedNode {
     }
 
     /** Whether it considers itself the leader, rightly or not. */
-    boolean believesToLead() {
+    boolean considersItselfLeader() {
         return isUp() && running.orElseThrow().commandPipeline().isLeader();
     }
 
@@ -225,30 +225,32 @@ final class SimulatedNode {
 
     /** The log has been applied up to this entry. */
     void applied(long index) {
-        agrees(index);
+        checkAgreement(index);
         boolean snapshotIsDue = index - disk.snapshotIndex() >= snapshotEvery;
         if (snapshotIsDue || ReplicaComparison.comparesBytesAt(index)) {
-            byte[] image = image();
-            simulationContext.referenceLog().agreement().agrees(toString(), index, image);
+            byte[] snapshot = snapshot();
+            simulationContext.referenceLog().replicaComparison().checkAgreement(toString(), index, snapshot);
             if (snapshotIsDue) {
-                disk.keep(index, image);
+                disk.keep(index, snapshot);
             }
         }
     }
 
     /** S8: no entry is skipped between a snapshot, or the start, and the last entry. */
-    private void agrees(long index) {
-        if (index != agreedUpTo + 1) {
-            throw new ReplicasAgree().broken(this + " continues with entry " + index + " after " + agreedUpTo);
+    private void checkAgreement(long index) {
+        if (index != comparedUpTo + 1) {
+            throw new ReplicasAgree().broken(this + " continues with entry " + index + " after " + comparedUpTo);
         }
-        agreedUpTo = index;
-        if (ReplicaComparison.comparesStateAt(index) && compares(index)) {
-            simulationContext.coverageReport().saw(log().isLeader() ? CoverageItem.LED : CoverageItem.FOLLOWED);
+        comparedUpTo = index;
+        if (ReplicaComparison.comparesStateAt(index) && compareState(index)) {
+            simulationContext
+                    .coverageReport()
+                    .count(log().isLeader() ? CoverageItem.COMPARED_ON_LEADERS : CoverageItem.COMPARED_ON_FOLLOWERS);
         }
     }
 
     /** Compares the whole state. No state is visible before the first entry with commands. */
-    private boolean compares(long index) {
+    private boolean compareState(long index) {
         boolean[] seen = {false};
         running.orElseThrow()
                 .atOnce()
@@ -257,8 +259,8 @@ final class SimulatedNode {
                     public void succeeded(long logIndex, StateSnapshot state) {
                         simulationContext
                                 .referenceLog()
-                                .agreement()
-                                .agrees(SimulatedNode.this.toString(), index, state);
+                                .replicaComparison()
+                                .checkAgreement(SimulatedNode.this.toString(), index, state);
                         seen[0] = true;
                     }
 
@@ -271,8 +273,8 @@ final class SimulatedNode {
     }
 
     /** The last entry up to which all results of this node were compared. */
-    long agreedUpTo() {
-        return agreedUpTo;
+    long comparedUpTo() {
+        return comparedUpTo;
     }
 
     void install(long index, byte[] snapshot) {
@@ -282,20 +284,20 @@ final class SimulatedNode {
             throw new UncheckedIOException(e);
         }
         running.orElseThrow().log().installed(index);
-        if (!Arrays.equals(snapshot, image())) {
+        if (!Arrays.equals(snapshot, snapshot())) {
             throw new ReplicasAgree().broken(this + " reads a snapshot and would write another");
         }
-        simulationContext.referenceLog().agreement().agrees(this + " by a snapshot", index, snapshot);
-        if (!compares(index)) {
+        simulationContext.referenceLog().replicaComparison().checkAgreement(this + " by a snapshot", index, snapshot);
+        if (!compareState(index)) {
             throw new ReplicasAgree().broken(this + " has taken a snapshot and does not show its state");
         }
-        agreedUpTo = index;
+        comparedUpTo = index;
     }
 
-    byte[] image() {
+    byte[] snapshot() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (SnapshotSource image = running.orElseThrow().replica().snapshot()) {
-            image.writeTo(bytes);
+        try (SnapshotSource snapshot = running.orElseThrow().replica().snapshot()) {
+            snapshot.writeTo(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -21,7 +21,7 @@ final class SimulatedPeers implements PeerTransport {
 
     @Override
     public void serve(PeerRequestHandler service) {
-        cluster.serves(sender, generation, service);
+        cluster.setService(sender, generation, service);
     }
 
     @Override
@@ -31,7 +31,7 @@ final class SimulatedPeers implements PeerTransport {
             sender.soon(reply::notSent);
             return;
         }
-        Once once = new Once(reply);
+        OnceOnlyCallback once = new OnceOnlyCallback(reply);
         int sentIn = cluster.number();
         sender.inNanos(timeout.toNanos(), once::unknown);
         simulationContext.simulatedTime().in(cluster.delay(sender, receiver), () -> {
@@ -41,7 +41,7 @@ final class SimulatedPeers implements PeerTransport {
                                 request,
                                 response -> simulationContext
                                         .simulatedTime()
-                                        .in(cluster.delay(receiver, sender), () -> answer(receiver, once, response))));
+                                        .in(cluster.delay(receiver, sender), () -> respond(receiver, once, response))));
             }
         });
     }
@@ -50,26 +50,27 @@ final class SimulatedPeers implements PeerTransport {
     public void broadcast(byte[] message) {
         for (SimulatedNode receiver : cluster.nodes()) {
             if (receiver != sender) {
-                cluster.carry(sender, receiver, () -> cluster.service(receiver).handle(message, unused -> {}));
+                cluster.deliver(
+                        sender, receiver, () -> cluster.service(receiver).handle(message, unused -> {}));
             }
         }
     }
 
-    private void answer(SimulatedNode receiver, Once once, byte[] response) {
+    private void respond(SimulatedNode receiver, OnceOnlyCallback once, byte[] response) {
         if (cluster.areLinked(sender, receiver)) {
-            sender.whenAwake(() -> once.answered(response));
+            sender.whenAwake(() -> once.responded(response));
         }
     }
 
-    private static final class Once {
+    private static final class OnceOnlyCallback {
         private final PeerCallback reply;
         private boolean over;
 
-        Once(PeerCallback reply) {
+        OnceOnlyCallback(PeerCallback reply) {
             this.reply = reply;
         }
 
-        void answered(byte[] response) {
+        void responded(byte[] response) {
             if (!over) {
                 over = true;
                 reply.responded(response);

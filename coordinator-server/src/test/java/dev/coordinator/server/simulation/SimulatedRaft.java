@@ -31,14 +31,14 @@ final class SimulatedRaft implements ReplicatedLog {
     private final long[] sent;
     private final long[] notifiedCommit;
     private final long[] sentAtNanos;
-    private final long patienceNanos;
+    private final long electionTimeoutNanos;
     private Optional<SimulatedNode> leader = Optional.empty();
     private boolean isLeader;
     private boolean leads;
     private boolean applying;
     private long committed;
     private long applied;
-    private long heardNanos;
+    private long lastContactNanos;
 
     SimulatedRaft(
             SimulationContext simulationContext,
@@ -54,11 +54,11 @@ final class SimulatedRaft implements ReplicatedLog {
         this.sent = new long[simulationContext.runPlan().nodes()];
         this.notifiedCommit = new long[simulationContext.runPlan().nodes()];
         this.sentAtNanos = new long[simulationContext.runPlan().nodes()];
-        this.patienceNanos = simulatedNode.chance().between(100, 200)
+        this.electionTimeoutNanos = simulatedNode.random().between(100, 200)
                 * simulationContext.runPlan().electionMillis()
                 * SimulatedTime.MILLI
                 / 100;
-        this.heardNanos = simulationContext.now();
+        this.lastContactNanos = simulationContext.now();
     }
 
     boolean isLeader() {
@@ -102,34 +102,35 @@ final class SimulatedRaft implements ReplicatedLog {
     }
 
     /** Checks for a leader, several times a second. */
-    void watch() {
+    void tick() {
         if (isLeader) {
             long reached = cluster.nodes().stream()
-                    .filter(other -> cluster.isInReach(simulatedNode, other))
+                    .filter(other -> cluster.canReach(simulatedNode, other))
                     .count();
-            heardNanos = reached >= SimulatedNode.majorityOf(cluster.nodes()) ? simulationContext.now() : heardNanos;
-            if (simulationContext.now() - heardNanos > patienceNanos) {
-                follow(disk.term(), Optional.empty());
+            lastContactNanos =
+                    reached >= SimulatedNode.majorityOf(cluster.nodes()) ? simulationContext.now() : lastContactNanos;
+            if (simulationContext.now() - lastContactNanos > electionTimeoutNanos) {
+                becomeFollower(disk.term(), Optional.empty());
             }
             replicate();
             return;
         }
-        boolean seesLeader = leader.filter(other -> cluster.isInReach(simulatedNode, other)
+        boolean seesLeader = leader.filter(other -> cluster.canReach(simulatedNode, other)
                         && other.log().isLeader()
                         && other.disk().term() == disk.term())
                 .isPresent();
         if (seesLeader) {
-            heardNanos = simulationContext.now();
-        } else if (simulationContext.now() - heardNanos > patienceNanos) {
+            lastContactNanos = simulationContext.now();
+        } else if (simulationContext.now() - lastContactNanos > electionTimeoutNanos) {
             leader = Optional.empty();
-            stand(false);
+            startElection(false);
         }
     }
 
     /** @param atOnce after a transfer of leadership, when no node waits for the old leader */
-    void stand(boolean atOnce) {
+    void startElection(boolean atOnce) {
         List<SimulatedNode> voters = cluster.nodes().stream()
-                .filter(other -> cluster.isInReach(simulatedNode, other))
+                .filter(other -> cluster.canReach(simulatedNode, other))
                 .filter(other -> other.disk().isCoveredBy(disk))
                 .filter(other -> atOnce || other.log().wouldVote())
                 .toList();
@@ -138,17 +139,17 @@ final class SimulatedRaft implements ReplicatedLog {
         }
         long term =
                 1 + voters.stream().mapToLong(each -> each.disk().term()).max().orElse(0);
-        voters.forEach(each -> each.log().follow(term, Optional.of(simulatedNode)));
-        lead();
+        voters.forEach(each -> each.log().becomeFollower(term, Optional.of(simulatedNode)));
+        becomeLeader();
     }
 
     private boolean wouldVote() {
         return !isLeader
-                && simulationContext.now() - heardNanos
+                && simulationContext.now() - lastContactNanos
                         > simulationContext.runPlan().electionMillis() * SimulatedTime.MILLI;
     }
 
-    private void lead() {
+    private void becomeLeader() {
         isLeader = true;
         leader = Optional.of(simulatedNode);
         for (SimulatedNode other : cluster.nodes()) {
@@ -156,21 +157,21 @@ final class SimulatedRaft implements ReplicatedLog {
             notifiedCommit[other.number()] = 0;
             sent[other.number()] = disk.last();
         }
-        simulationContext.coverageReport().saw(CoverageItem.ELECTIONS);
-        simulationContext.runNarrative().tell(() -> simulatedNode + " is elected in term " + disk.term());
+        simulationContext.coverageReport().count(CoverageItem.ELECTIONS);
+        simulationContext.runNarrative().add(() -> simulatedNode + " is elected in term " + disk.term());
         add(new byte[0]);
         replicate();
     }
 
-    private void follow(long term, Optional<SimulatedNode> newLeader) {
+    private void becomeFollower(long term, Optional<SimulatedNode> newLeader) {
         disk.enter(term);
         leader = newLeader;
-        heardNanos = simulationContext.now();
+        lastContactNanos = simulationContext.now();
         if (!isLeader) {
             return;
         }
         isLeader = false;
-        simulationContext.runNarrative().tell(() -> simulatedNode + " is not the leader any more");
+        simulationContext.runNarrative().add(() -> simulatedNode + " is not the leader any more");
         var open = pending.tailMap(committed, false);
         open.values().forEach(each -> simulatedNode.soon(() -> each.failed(AppendFailure.OUTCOME_UNKNOWN)));
         open.clear();
@@ -197,7 +198,7 @@ final class SimulatedRaft implements ReplicatedLog {
         if (sent[to] >= disk.last() && matched[to] >= disk.last() && notifiedCommit[to] >= committed) {
             return;
         }
-        if (sent[to] < disk.snapshotIndex() && simulatedNode.chance().percent(50)) {
+        if (sent[to] < disk.snapshotIndex() && simulatedNode.random().percent(50)) {
             sendSnapshot(other);
             return;
         }
@@ -207,7 +208,7 @@ final class SimulatedRaft implements ReplicatedLog {
         sent[to] = disk.last();
         notifiedCommit[to] = committed;
         sentAtNanos[to] = simulationContext.now();
-        cluster.carry(simulatedNode, other, () -> other.log().receive(message));
+        cluster.deliver(simulatedNode, other, () -> other.log().receive(message));
     }
 
     private record Append(
@@ -221,36 +222,39 @@ final class SimulatedRaft implements ReplicatedLog {
     private void receive(Append message) {
         if (message.term < disk.term()) {
             long newer = disk.term();
-            cluster.carry(simulatedNode, message.from, () -> message.from.log().outdated(newer));
+            cluster.deliver(
+                    simulatedNode, message.from, () -> message.from.log().onNewerTerm(newer));
             return;
         }
         if (message.term > disk.term() || isLeader || leader.isEmpty()) {
-            follow(message.term, Optional.of(message.from));
+            becomeFollower(message.term, Optional.of(message.from));
         }
-        heardNanos = simulationContext.now();
+        lastContactNanos = simulationContext.now();
         long before = message.before;
         boolean fits = before <= disk.last() && disk.termAt(before) == message.termBefore;
         if (!fits) {
             long hint = Math.min(committed, before);
-            cluster.carry(
-                    simulatedNode, message.from, () -> message.from.log().missing(simulatedNode, message.term, hint));
+            cluster.deliver(
+                    simulatedNode,
+                    message.from,
+                    () -> message.from.log().onMismatch(simulatedNode, message.term, hint));
             return;
         }
-        take(message);
+        appendEntries(message);
         long matches = before + message.entries.size();
         committed = Math.max(committed, Math.min(message.committed, matches));
         applySoon();
-        cluster.carry(
-                simulatedNode, message.from, () -> message.from.log().matches(simulatedNode, message.term, matches));
+        cluster.deliver(
+                simulatedNode, message.from, () -> message.from.log().onMatch(simulatedNode, message.term, matches));
     }
 
-    private void take(Append message) {
+    private void appendEntries(Append message) {
         long index = message.before;
         for (SimulatedLogEntry entry : message.entries) {
             index++;
             if (index <= disk.last() && disk.termAt(index) != entry.term()) {
                 rule.dropped(simulatedNode, index, committed);
-                simulationContext.coverageReport().saw(CoverageItem.ENTRIES_LOST, disk.cutAfter(index - 1));
+                simulationContext.coverageReport().count(CoverageItem.ENTRIES_LOST, disk.cutAfter(index - 1));
             }
             if (index > disk.last()) {
                 disk.add(entry);
@@ -258,13 +262,13 @@ final class SimulatedRaft implements ReplicatedLog {
         }
     }
 
-    private void outdated(long newer) {
+    private void onNewerTerm(long newer) {
         if (newer > disk.term()) {
-            follow(newer, Optional.empty());
+            becomeFollower(newer, Optional.empty());
         }
     }
 
-    private void missing(SimulatedNode other, long term, long hint) {
+    private void onMismatch(SimulatedNode other, long term, long hint) {
         if (isLeader && term == disk.term()) {
             sent[other.number()] = Math.min(sent[other.number()], hint);
             sentAtNanos[other.number()] = 0;
@@ -272,7 +276,7 @@ final class SimulatedRaft implements ReplicatedLog {
         }
     }
 
-    private void matches(SimulatedNode other, long term, long index) {
+    private void onMatch(SimulatedNode other, long term, long index) {
         if (!isLeader || term != disk.term()) {
             return;
         }
@@ -296,7 +300,7 @@ final class SimulatedRaft implements ReplicatedLog {
         long term = disk.term();
         sent[other.number()] = index;
         sentAtNanos[other.number()] = simulationContext.now();
-        cluster.carry(
+        cluster.deliver(
                 simulatedNode, other, () -> other.log().receiveSnapshot(simulatedNode, term, index, snapshot, covered));
     }
 
@@ -306,11 +310,11 @@ final class SimulatedRaft implements ReplicatedLog {
             return;
         }
         if (term > disk.term() || isLeader || leader.isEmpty()) {
-            follow(term, Optional.of(from));
+            becomeFollower(term, Optional.of(from));
         }
         if (index <= committed) {
             long has = committed;
-            cluster.carry(simulatedNode, from, () -> from.log().matches(simulatedNode, term, has));
+            cluster.deliver(simulatedNode, from, () -> from.log().onMatch(simulatedNode, term, has));
             return;
         }
         if (disk.last() < index
@@ -319,12 +323,12 @@ final class SimulatedRaft implements ReplicatedLog {
             covered.forEach(disk::add);
         }
         disk.keep(index, snapshot);
-        simulationContext.coverageReport().saw(CoverageItem.SNAPSHOTS_INSTALLED);
+        simulationContext.coverageReport().count(CoverageItem.SNAPSHOTS_INSTALLED);
         simulationContext
                 .runNarrative()
-                .tell(() -> simulatedNode + " takes a snapshot at entry " + index + " from " + from);
+                .add(() -> simulatedNode + " takes a snapshot at entry " + index + " from " + from);
         simulatedNode.install(index, snapshot);
-        cluster.carry(simulatedNode, from, () -> from.log().matches(simulatedNode, term, index));
+        cluster.deliver(simulatedNode, from, () -> from.log().onMatch(simulatedNode, term, index));
     }
 
     void installed(long index) {
@@ -347,7 +351,7 @@ final class SimulatedRaft implements ReplicatedLog {
         while (applied < committed) {
             long index = ++applied;
             SimulatedLogEntry entry = disk.at(index);
-            if (!entry.saysNothing()) {
+            if (!entry.isNoOp()) {
                 consumer.apply(index, entry.bytes(), Optional.ofNullable(pending.remove(index)));
             } else if (isLeader && !leads && entry.term() == disk.term()) {
                 leads = true;

@@ -39,8 +39,9 @@ final class SimulatedReaders {
         if (over) {
             return;
         }
-        List<SimulatedNode> leaders =
-                cluster.nodes().stream().filter(SimulatedNode::believesToLead).toList();
+        List<SimulatedNode> leaders = cluster.nodes().stream()
+                .filter(SimulatedNode::considersItselfLeader)
+                .toList();
         List<SimulatedNode> from = seededRandom.percent(50) || leaders.isEmpty() ? cluster.nodes() : leaders;
         SimulatedNode simulatedNode = from.get(seededRandom.below(from.size()));
         if (simulatedNode.isUp()) {
@@ -54,17 +55,17 @@ final class SimulatedReaders {
         simulatedNode.read(ReferenceLog::view, new StateReader.ReadCallback<List<PoolView>>() {
             @Override
             public void succeeded(long logIndex, List<PoolView> pools) {
-                simulationContext.coverageReport().saw(CoverageItem.READS);
+                simulationContext.coverageReport().count(CoverageItem.READS);
                 simulationContext
                         .coverageReport()
-                        .saw(CoverageItem.READS_OF_FOLLOWERS, simulatedNode.believesToLead() ? 0 : 1);
-                simulationContext.runNarrative().tell(() -> simulatedNode + " is read at entry " + logIndex);
+                        .count(CoverageItem.READS_OF_FOLLOWERS, simulatedNode.considersItselfLeader() ? 0 : 1);
+                simulationContext.runNarrative().add(() -> simulatedNode + " is read at entry " + logIndex);
                 rule.answered(simulatedNode.toString(), began, logIndex, pools);
             }
 
             @Override
             public void failed(CommandFailure commandFailure) {
-                simulationContext.coverageReport().saw(CoverageItem.READS_FAILED);
+                simulationContext.coverageReport().count(CoverageItem.READS_FAILED);
             }
         });
     }

@@ -3,9 +3,9 @@ package dev.coordinator.server.simulation;
 /** One run, determined by its seed. */
 final class Simulation {
 
-    private static final int MAX_LOOKS = 1_000;
-    private static final int MAX_HANDOVER_LOOKS = 100;
-    private static final long LOOK_MILLIS = 10;
+    private static final int MAX_POLLS = 1_000;
+    private static final int MAX_HANDOVER_POLLS = 100;
+    private static final long POLL_MILLIS = 10;
 
     private final long seed;
     private final CoverageReport coverageReport = new CoverageReport();
@@ -26,7 +26,7 @@ final class Simulation {
         RunNarrative runNarrative = new RunNarrative(simulatedTime, sentences);
         LocalLeases localLeases = new LocalLeases(simulatedTime);
         ReferenceLog referenceLog =
-                new ReferenceLog(runNarrative, coverageReport, new CoverageCounter(coverageReport, localLeases)::saw);
+                new ReferenceLog(runNarrative, coverageReport, new CoverageCounter(coverageReport, localLeases)::count);
         this.simulationContext = new SimulationContext(
                 RunPlan.drawn(seededRandom), simulatedTime, runNarrative, coverageReport, referenceLog, localLeases);
         this.cluster = new Cluster(simulationContext, seededRandom.fork());
@@ -61,28 +61,28 @@ final class Simulation {
         } catch (RuntimeException | AssertionError e) {
             return SimulationFailure.of(seed, e, simulation.simulationContext);
         }
-        return SimulationFailure.of(seed, new SameSeedSameRun().wentWellAgain(first), simulation.simulationContext);
+        return SimulationFailure.of(seed, new SameSeedSameRun().succeededOnRepeat(first), simulation.simulationContext);
     }
 
     private Outcome run() {
-        cluster.start(simulatedInstances::hear);
+        cluster.start(simulatedInstances::sendNudges);
         operators.start(this::bringUp);
         switch (simulationContext.runPlan().loss()) {
             case NONE -> pass(simulationContext.runPlan().faultyMillis());
-            case QUIET, UNSAFE -> passWithDisaster();
+            case QUIET, UNSAFE -> passWithClusterLoss();
             case WAITED -> {
-                passWithDisaster();
+                passWithClusterLoss();
                 passQuiet();
             }
         }
         if (simulationContext.runPlan().loss() == RunPlan.Loss.QUIET) {
-            rest();
+            stopFaults();
             pass(2_000);
         } else {
-            calm();
+            runStablePhase();
         }
-        agree();
-        if (simulationContext.referenceLog().replaysAlike() == 0) {
+        checkAgreement();
+        if (simulationContext.referenceLog().checkReplay() == 0) {
             throw new ReplayedEqualsLive().broken("no command was applied again after a snapshot");
         }
         return new Outcome(
@@ -92,17 +92,17 @@ final class Simulation {
                 simulationContext.referenceLog().digest());
     }
 
-    private void passWithDisaster() {
+    private void passWithClusterLoss() {
         pass(simulationContext.runPlan().faultyMillis() / 2);
-        clusterLoss.strike();
+        clusterLoss.inject();
         pass(simulationContext.runPlan().faultyMillis() / 2);
     }
 
     /** Faults start again after the quiet time. */
     private void passQuiet() {
-        rest();
-        if (clusterLoss.sleepThroughQuiet()) {
-            resume();
+        stopFaults();
+        if (clusterLoss.skipQuietTime()) {
+            resumeFaults();
             pass(Math.max(clusterLoss.quietMillis(), simulationContext.runPlan().faultyMillis() / 4));
         }
     }
@@ -120,58 +120,58 @@ final class Simulation {
         simulatedReaders.start();
     }
 
-    private void rest() {
+    private void stopFaults() {
         clusterFaults.end();
         instanceFaults.end();
         operators.end();
         simulatedReaders.end();
     }
 
-    private void resume() {
+    private void resumeFaults() {
         clusterFaults.start();
         instanceFaults.start();
         operators.resume();
         simulatedReaders.start();
     }
 
-    private void calm() {
-        rest();
+    private void runStablePhase() {
+        stopFaults();
         simulatedReaders.start();
-        simulatedNetwork.calmDown();
+        simulatedNetwork.stabilize();
         StablePhase stablePhase = new StablePhase(simulationContext, cluster, simulatedInstances);
         stablePhase.begin();
-        operators.restore();
+        operators.revertOperations();
         pass(1_000);
         pass(stablePhase.oldLeaseMillis() * 11 / 10);
         pass(stablePhase.lateCheckInMillis() * 12 / 10);
         pass(stablePhase.settlesInMillis() / 2);
-        operators.restore();
+        operators.revertOperations();
         stablePhase.revive();
         pass(stablePhase.settlesInMillis() / 2);
         passHandovers(stablePhase);
         stablePhase.requireAllHeld("in the stable phase");
         pass(stablePhase.killPrimaries());
         stablePhase.requireAllHeld("after the primary died in the stable phase");
-        ShortOutagesCostNoLease lastTrouble = new ShortOutagesCostNoLease(simulationContext, cluster);
-        pass(lastTrouble.begins());
-        lastTrouble.isOver();
+        ShortOutagesCostNoLease outage = new ShortOutagesCostNoLease(simulationContext, cluster);
+        pass(outage.begin());
+        outage.end();
     }
 
     /** An instance that returns may be taking over, and the pool has no primary for a moment. */
     private void passHandovers(StablePhase stablePhase) {
-        for (int i = 0; i < MAX_HANDOVER_LOOKS && !stablePhase.areAllHeld(); i++) {
-            pass(LOOK_MILLIS);
+        for (int i = 0; i < MAX_HANDOVER_POLLS && !stablePhase.areAllHeld(); i++) {
+            pass(POLL_MILLIS);
         }
     }
 
     /** Once no client sends requests any more, every node gets the whole log. */
-    private void agree() {
+    private void checkAgreement() {
         StablePhase stablePhase = new StablePhase(simulationContext, cluster, simulatedInstances);
         simulatedReaders.end();
         operators.end();
         stablePhase.silence();
-        for (int i = 0; i < MAX_LOOKS && !stablePhase.isComplete(); i++) {
-            pass(LOOK_MILLIS);
+        for (int i = 0; i < MAX_POLLS && !stablePhase.isComplete(); i++) {
+            pass(POLL_MILLIS);
         }
         stablePhase.requireAgreement();
     }

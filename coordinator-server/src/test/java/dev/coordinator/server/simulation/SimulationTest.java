@@ -11,7 +11,7 @@ final class SimulationTest {
     private static final long FIRST = 1;
 
     /** Minimum for each item; real counts are far higher. A run that rarely does something proves little about it. */
-    private static final long AT_MIN = 2;
+    private static final long MIN_COUNT = 2;
 
     @Test
     void everyGuaranteeHoldsThroughAllFaults() throws InterruptedException {
@@ -19,14 +19,14 @@ final class SimulationTest {
 
         sum.lines().forEach(line -> System.out.println("SIMULATION " + line));
         assertThat(sum.seeds()).isGreaterThanOrEqualTo(SEEDS);
-        assertThat(sum.coverageReport().below(AT_MIN))
+        assertThat(sum.coverageReport().below(MIN_COUNT))
                 .as("%s", sum.coverageReport())
                 .isEmpty();
         assertThat(sum.coverageReport().of(CoverageItem.CHECK_INS)).isGreaterThan(100 * SEEDS);
         assertThat(sum.coverageReport().of(CoverageItem.ELECTIONS)).isGreaterThan(SEEDS);
         assertThat(sum.coverageReport().of(CoverageItem.EXPIRIES)).isGreaterThan(SEEDS);
-        assertThat(sum.coverageReport().of(CoverageItem.CONTESTS)).isGreaterThan(SEEDS);
-        assertThat(sum.coverageReport().of(CoverageItem.CONTESTS_LOST))
-                .isBetween(SEEDS / 2, sum.coverageReport().of(CoverageItem.CONTESTS) - SEEDS / 2);
+        assertThat(sum.coverageReport().of(CoverageItem.DEADLINE_RACES)).isGreaterThan(SEEDS);
+        assertThat(sum.coverageReport().of(CoverageItem.DEADLINE_RACES_LOST))
+                .isBetween(SEEDS / 2, sum.coverageReport().of(CoverageItem.DEADLINE_RACES) - SEEDS / 2);
     }
 }

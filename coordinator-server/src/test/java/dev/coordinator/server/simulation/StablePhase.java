@@ -30,12 +30,12 @@ final class StablePhase {
 
     /** All instances run, and no client is dishonest. */
     void begin() {
-        simulationContext.runNarrative().tell(() -> "the stable phase begins");
+        simulationContext.runNarrative().add(() -> "the stable phase begins");
         for (SimulatedMember simulatedMember : simulatedInstances.instances()) {
             simulatedMember.alive().forEach(SimulatedClient::wake);
-            if (simulatedMember.kind() == SimulatedMember.Kind.LIAR) {
+            if (simulatedMember.kind() == SimulatedMember.Kind.DISHONEST) {
                 simulatedMember.alive().forEach(SimulatedClient::kill);
-            } else if (simulatedMember.kind() == SimulatedMember.Kind.MEMBER) {
+            } else if (simulatedMember.kind() == SimulatedMember.Kind.LIBRARY) {
                 recover(simulatedMember);
             } else {
                 simulatedMember.alive().forEach(simulatedClient -> ((ShellLoopClient) simulatedClient).settle());
@@ -47,13 +47,13 @@ final class StablePhase {
         List<SimulatedClient> alive = simulatedMember.alive();
         alive.stream().skip(1).forEach(SimulatedClient::kill);
         if (alive.isEmpty()) {
-            simulatedInstances.starts(simulatedMember);
+            simulatedInstances.startClient(simulatedMember);
         } else {
             SimulatedClient.Link link = alive.get(0).link();
             link.cutUntilNanos = 0;
-            link.deafUntilNanos = 0;
-            link.heldUntilNanos = 0;
-            alive.get(0).inMillis(1, () -> ((LibraryClient) alive.get(0)).declares(true));
+            link.responsesLostUntilNanos = 0;
+            link.requestsDelayedUntilNanos = 0;
+            alive.get(0).inMillis(1, () -> ((LibraryClient) alive.get(0)).setElectable(true));
         }
     }
 
@@ -104,9 +104,9 @@ final class StablePhase {
     /** Restarts every client that has ended, and makes all check in now, even those with a late check-in time. */
     void revive() {
         for (SimulatedMember simulatedMember : simulatedInstances.instances()) {
-            if (simulatedMember.kind() == SimulatedMember.Kind.MEMBER) {
+            if (simulatedMember.kind() == SimulatedMember.Kind.LIBRARY) {
                 if (simulatedMember.alive().isEmpty()) {
-                    simulatedInstances.starts(simulatedMember);
+                    simulatedInstances.startClient(simulatedMember);
                 }
                 simulatedMember.alive().forEach(SimulatedClient::nudged);
             }
@@ -128,14 +128,14 @@ final class StablePhase {
             simulatedInstances
                     .alive()
                     .filter(simulatedClient -> simulatedClient.pool().equals(pool))
-                    .filter(simulationContext.localLeases()::isBelieved)
+                    .filter(simulationContext.localLeases()::isHolder)
                     .toList()
                     .forEach(simulatedClient -> {
                         simulationContext
                                 .runNarrative()
-                                .tell(pool, () -> simulatedClient + " is killed in the stable phase");
+                                .add(pool, () -> simulatedClient + " is killed in the stable phase");
                         simulatedClient.kill();
-                        simulationContext.coverageReport().saw(CoverageItem.RESCUES);
+                        simulationContext.coverageReport().count(CoverageItem.PRIMARIES_REPLACED);
                     });
         }
         return longest;
@@ -164,7 +164,7 @@ final class StablePhase {
     }
 
     private long lag(SimulatedNode simulatedNode) {
-        return simulationContext.referenceLog().size() - simulatedNode.agreedUpTo();
+        return simulationContext.referenceLog().size() - simulatedNode.comparedUpTo();
     }
 
     /** All nodes have the same whole log, and results were compared entry by entry, not only on leaders. */
@@ -174,9 +174,12 @@ final class StablePhase {
             if (!simulatedNode.isWorking() || lag(simulatedNode) > 0) {
                 throw new ReplicasAgree().broken(simulatedNode + " never gets the whole log, but lags behind " + last);
             }
-            simulationContext.referenceLog().agreement().agrees(simulatedNode.toString(), last, simulatedNode.image());
+            simulationContext
+                    .referenceLog()
+                    .replicaComparison()
+                    .checkAgreement(simulatedNode.toString(), last, simulatedNode.snapshot());
         }
-        if (simulationContext.coverageReport().of(CoverageItem.FOLLOWED) == 0) {
+        if (simulationContext.coverageReport().of(CoverageItem.COMPARED_ON_FOLLOWERS) == 0) {
             throw new ReplicasAgree().broken("nothing was compared on a node that follows");
         }
     }

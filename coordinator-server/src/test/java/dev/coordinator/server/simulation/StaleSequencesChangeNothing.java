@@ -20,17 +20,17 @@ final class StaleSequencesChangeNothing implements LogInvariant {
                             .isEmpty());
         }
         appliedCommand
-                .speaker()
-                .filter(speaker -> !speaker.incarnationId().isBare())
-                .ifPresent(speaker -> {
-                    AppliedCommand.Run run = speaker.run();
+                .sender()
+                .filter(sender -> !sender.incarnationId().isBare())
+                .ifPresent(sender -> {
+                    AppliedCommand.Run run = sender.run();
                     if (isApplied(appliedCommand)) {
                         long last = applied.getOrDefault(run, 0L);
                         require(
-                                speaker.seq() > last,
+                                sender.seq() > last,
                                 run.pool(),
-                                () -> run + ": seq " + speaker.seq() + " is applied after " + last);
-                        applied.put(run, speaker.seq());
+                                () -> run + ": seq " + sender.seq() + " is applied after " + last);
+                        applied.put(run, sender.seq());
                     }
                 });
     }

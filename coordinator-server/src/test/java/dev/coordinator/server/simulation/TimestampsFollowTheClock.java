@@ -12,7 +12,7 @@ import java.util.Deque;
 final class TimestampsFollowTheClock implements LogInvariant {
 
     private static final long MAX_AHEAD_MILLIS = 2_000;
-    private static final int MAX_ON_THEIR_WAY = 16;
+    private static final int MAX_IN_FLIGHT = 16;
 
     private final Deque<Long> appliedMillis = new ArrayDeque<>();
     private long term;
@@ -25,29 +25,30 @@ final class TimestampsFollowTheClock implements LogInvariant {
         if (appliedCommand.processed().isPresent()) {
             return;
         }
-        long stamp = appliedCommand.stampMillis();
+        long timestamp = appliedCommand.timestampMillis();
         SimulatedLogEntry entry = appliedCommand.entry();
         if (entry.term() != term) {
-            mark(entry, stamp);
+            mark(entry, timestamp);
             term = entry.term();
         }
         long reading = markMillis + (entry.clockNanos() - markNanos) / 1_000_000;
-        boolean forgets = appliedMillis.contains(stamp - MAX_AHEAD_MILLIS);
-        if (forgets || (forgot && stamp < reading)) {
-            mark(entry, stamp);
-        } else if (Math.abs(stamp - reading) > 1) {
-            throw broken("a batch has the timestamp " + stamp + "ms, and its leader's clock says " + reading + "ms");
+        boolean forgets = appliedMillis.contains(timestamp - MAX_AHEAD_MILLIS);
+        if (forgets || (forgot && timestamp < reading)) {
+            mark(entry, timestamp);
+        } else if (Math.abs(timestamp - reading) > 1) {
+            throw broken(
+                    "a batch has the timestamp " + timestamp + "ms, and its leader's clock says " + reading + "ms");
         }
         forgot = forgets;
         appliedMillis.addLast(appliedCommand.before().time().millis());
         appliedMillis.addLast(appliedCommand.now().millis());
-        while (appliedMillis.size() > MAX_ON_THEIR_WAY) {
+        while (appliedMillis.size() > MAX_IN_FLIGHT) {
             appliedMillis.removeFirst();
         }
     }
 
-    private void mark(SimulatedLogEntry entry, long stamp) {
-        markMillis = stamp;
+    private void mark(SimulatedLogEntry entry, long timestamp) {
+        markMillis = timestamp;
         markNanos = entry.clockNanos();
     }
 }

@@ -36,9 +36,9 @@ final class YieldingInstancesRankLast implements LogInvariant {
     public void check(AppliedCommand appliedCommand) {
         // An instance that releases a lease it doesn't hold may rank last too.
         appliedCommand
-                .speaker()
-                .filter(AppliedCommand.Speaker::release)
-                .ifPresent(speaker -> mayYield(appliedCommand, speaker.pool(), speaker.instance()));
+                .sender()
+                .filter(AppliedCommand.Sender::release)
+                .ifPresent(sender -> mayYield(appliedCommand, sender.pool(), sender.instance()));
         for (Change change : appliedCommand.changes()) {
             if (change.kind() == ChangeKind.POOL_DELETED) {
                 yieldsUntil.keySet().removeIf(member -> member.pool.equals(change.pool()));
@@ -64,8 +64,8 @@ final class YieldingInstancesRankLast implements LogInvariant {
     /** The request may have been rejected, and the instance may have yielded before, under longer intervals. */
     private void mayYield(AppliedCommand appliedCommand, PoolName pool, InstanceId instance) {
         AppliedCommand.pool(appliedCommand.after(), pool)
-                .ifPresent(image -> mayYieldUntil.merge(
-                        new Member(pool, instance), inAnInterval(appliedCommand, image), Math::max));
+                .ifPresent(snapshot -> mayYieldUntil.merge(
+                        new Member(pool, instance), inAnInterval(appliedCommand, snapshot), Math::max));
     }
 
     private static long inAnInterval(AppliedCommand appliedCommand, PoolSnapshot pool) {
@@ -87,11 +87,14 @@ final class YieldingInstancesRankLast implements LogInvariant {
                     && !isYielding(appliedCommand, pool, instance.id(), yieldsUntil)
                     && !isYielding(appliedCommand, pool, instance.id(), mayYieldUntil);
             // The sender of this check-in may not want the lease, and is on time only since then.
-            boolean speaks = appliedCommand
-                    .speaker()
-                    .filter(speaker -> speaker.instance().equals(instance.id()))
+            boolean isSender = appliedCommand
+                    .sender()
+                    .filter(sender -> sender.instance().equals(instance.id()))
                     .isPresent();
-            require(!better || speaks, pool.name(), chosen + " has just yielded and is chosen before " + instance.id());
+            require(
+                    !better || isSender,
+                    pool.name(),
+                    chosen + " has just yielded and is chosen before " + instance.id());
         }
     }
 
