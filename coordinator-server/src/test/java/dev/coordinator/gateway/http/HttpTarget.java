@@ -46,7 +46,7 @@ public final class HttpTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         String complete = responses(AT_ONCE, List.of(Unpooled.wrappedBuffer(input)));
         int half = input.length / 2;
         String halves = responses(

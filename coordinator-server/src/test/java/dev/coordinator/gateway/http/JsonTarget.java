@@ -27,7 +27,7 @@ public final class JsonTarget implements FuzzTarget {
             ScheduleSwitchOverRequest.getDefaultInstance());
 
     @Override
-    public boolean takes(byte[] input) throws InvalidProtocolBufferException {
+    public boolean accepts(byte[] input) throws InvalidProtocolBufferException {
         boolean taken = false;
         for (Message kind : KINDS) {
             Optional<Message> read = read(kind, input);

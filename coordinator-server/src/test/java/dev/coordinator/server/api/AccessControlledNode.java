@@ -52,7 +52,7 @@ final class AccessControlledNode implements AutoCloseable {
         Files.write(file, List.of(rules));
         access = AccessControl.open(file, InstantSource.system(), System::nanoTime, new Silence());
         ApiSecurity apiSecurity = new ApiSecurity(Optional.of(access), audited::add, reached::add, () -> {});
-        node = tls.isPresent() ? TestNode.speaking(tls.get(), apiSecurity) : TestNode.signing(folder, apiSecurity);
+        node = tls.isPresent() ? TestNode.withTls(tls.get(), apiSecurity) : TestNode.signing(folder, apiSecurity);
     }
 
     /** Replaces the access rules, and checks open streams against them as the node does every second. */

@@ -96,7 +96,7 @@ final class ApiTlsTest {
         int port = node(ClientAuth.NONE).server.httpPort().orElseThrow();
         HttpClient client =
                 HttpClient.newBuilder().sslContext(trustingByJdk("ca.crt")).build();
-        HttpClient stranger =
+        HttpClient foreign =
                 HttpClient.newBuilder().sslContext(trustingByJdk("other.crt")).build();
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + "/livez"))
                 .timeout(Duration.ofSeconds(30))
@@ -107,7 +107,7 @@ final class ApiTlsTest {
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.sslSession().orElseThrow().getProtocol()).isEqualTo("TLSv1.3");
         assertThatExceptionOfType(SSLException.class)
-                .isThrownBy(() -> stranger.send(request, HttpResponse.BodyHandlers.ofString()));
+                .isThrownBy(() -> foreign.send(request, HttpResponse.BodyHandlers.ofString()));
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> client.send(
                         HttpRequest.newBuilder(URI.create("http://localhost:" + port + "/livez"))
@@ -321,7 +321,7 @@ final class ApiTlsTest {
     }
 
     private TestNode node(ListenerTls tls) throws IOException {
-        TestNode node = TestNode.speaking(tls);
+        TestNode node = TestNode.withTls(tls);
         opened.add(node);
         return node;
     }

@@ -181,8 +181,8 @@ final class BackupTest {
         CompletableFuture<StateSnapshot> state = new CompletableFuture<>();
         node.log.readStale(LeaseStateMachine::snapshot, new StateReader.ReadCallback<>() {
             @Override
-            public void succeeded(long logIndex, StateSnapshot image) {
-                state.complete(image);
+            public void succeeded(long logIndex, StateSnapshot snapshot) {
+                state.complete(snapshot);
             }
 
             @Override

@@ -92,12 +92,12 @@ final class CheckInTest {
         CheckInRequest first = checkIn("orders", "a", 11, 1).build();
         long epoch = node.leases().checkIn(first).getEpoch();
 
-        CheckInResponse unsaid =
+        CheckInResponse omitted =
                 node.leases().checkIn(first.toBuilder().setSeq(2).build());
         CheckInResponse nothing = node.leases()
                 .checkIn(first.toBuilder().setSeq(3).setHoldingEpoch(0).build());
 
-        assertThat(unsaid.getEpoch()).isEqualTo(epoch);
+        assertThat(omitted.getEpoch()).isEqualTo(epoch);
         assertThat(nothing.getEpoch()).isGreaterThan(epoch);
     }
 

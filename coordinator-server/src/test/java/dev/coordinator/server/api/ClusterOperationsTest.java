@@ -115,14 +115,14 @@ final class ClusterOperationsTest {
                 Code.FAILED_PRECONDITION,
                 "NOT_REACHED");
         node.nodes.reachable.add(new NodeId("n2"));
-        introduce("n2", true);
+        setNodeInfo("n2", true);
         assertRejected(
                 statusOf(() -> stub().transferLeadership(TransferLeadershipRequest.newBuilder()
                         .setTo("n2")
                         .build())),
                 Code.FAILED_PRECONDITION,
                 "DRAINED");
-        introduce("n2", false);
+        setNodeInfo("n2", false);
         node.nodes.obstacle = Optional.of("Changing the configuration");
         assertRejected(
                 statusOf(() -> stub().transferLeadership(TransferLeadershipRequest.getDefaultInstance())),
@@ -305,7 +305,7 @@ final class ClusterOperationsTest {
                 .hasSize(1);
     }
 
-    private void introduce(String name, boolean draining) {
+    private void setNodeInfo(String name, boolean draining) {
         node.nodes
                 .rosterHolder
                 .replicated()

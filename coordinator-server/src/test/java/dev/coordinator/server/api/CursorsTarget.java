@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class CursorsTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         String text = new String(input, StandardCharsets.UTF_8);
         Optional<String> cursor = WatchCursor.parse(text).map(WatchCursor::text);
         cursor.ifPresent(encoded -> require(

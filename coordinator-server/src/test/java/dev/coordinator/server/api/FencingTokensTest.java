@@ -71,7 +71,7 @@ final class FencingTokensTest {
     @Test
     void independentJwtLibraryVerifiesAToken() throws Exception {
         long before = System.currentTimeMillis() / 1_000;
-        CheckInResponse response = leases("a").checkIn(wanting("a", 1, "ledger"));
+        CheckInResponse response = leases("a").checkIn(requestingToken("a", 1, "ledger"));
 
         SignedJWT token = SignedJWT.parse(response.getSignedFencingToken());
         JWTClaimsSet claims = token.getJWTClaimsSet();
@@ -97,7 +97,7 @@ final class FencingTokensTest {
 
     @Test
     void ourVerifierReadsTheKeysOverHttp() throws Exception {
-        String token = leases("a").checkIn(wanting("a", 1, "ledger")).getSignedFencingToken();
+        String token = leases("a").checkIn(requestingToken("a", 1, "ledger")).getSignedFencingToken();
 
         FencingToken read = verifier("ledger").verify("orders", token);
 
@@ -110,8 +110,8 @@ final class FencingTokensTest {
     void onlyALeaseHolderThatRequestsATokenReceivesOne() {
         CheckInResponse silent =
                 leases("a").checkIn(checkIn("orders", "a", 11, 1).build());
-        CheckInResponse standby = leases("b").checkIn(wanting("b", 1, "ledger"));
-        CheckInResponse repeated = leases("a").checkIn(wanting("a", 2, "ledger"));
+        CheckInResponse standby = leases("b").checkIn(requestingToken("b", 1, "ledger"));
+        CheckInResponse repeated = leases("a").checkIn(requestingToken("a", 2, "ledger"));
 
         assertThat(silent.getRole()).isEqualTo(Role.ROLE_PRIMARY);
         assertThat(silent.getSignedFencingToken()).isEmpty();
@@ -122,10 +122,12 @@ final class FencingTokensTest {
 
     @Test
     void releaseReturnsNoToken() {
-        leases("a").checkIn(wanting("a", 1, "ledger"));
+        leases("a").checkIn(requestingToken("a", 1, "ledger"));
 
         CheckInResponse released = leases("a")
-                .checkIn(wanting("a", 2, "ledger").toBuilder().setRelease(true).build());
+                .checkIn(requestingToken("a", 2, "ledger").toBuilder()
+                        .setRelease(true)
+                        .build());
 
         assertThat(released.getSignedFencingToken()).isEmpty();
     }
@@ -136,7 +138,7 @@ final class FencingTokensTest {
         var up = LeaseServiceGrpc.newStub(guarded.showing("a")).session(observer);
         up.onNext(SessionRequest.newBuilder()
                 .setId(1)
-                .setCheckIn(wanting("a", 1, "ledger"))
+                .setCheckIn(requestingToken("a", 1, "ledger"))
                 .build());
         CheckInResponse granted = observer.next().getCheckIn();
 
@@ -178,7 +180,7 @@ final class FencingTokensTest {
 
     @Test
     void audienceThatIsNoValidUriIsRejected() {
-        var status = statusOf(() -> leases("a").checkIn(wanting("a", 1, "led\"ger")));
+        var status = statusOf(() -> leases("a").checkIn(requestingToken("a", 1, "led\"ger")));
 
         assertThat(violations(status)).singleElement().satisfies(violation -> {
             assertThat(violation.getField()).isEqualTo("fencing_audience");
@@ -200,7 +202,7 @@ final class FencingTokensTest {
 
     @Test
     void onlyAdministratorsRotateKeys() throws Exception {
-        CheckInResponse before = leases("a").checkIn(wanting("a", 1, "ledger"));
+        CheckInResponse before = leases("a").checkIn(requestingToken("a", 1, "ledger"));
         RotateSigningKeysRequest revoke =
                 RotateSigningKeysRequest.newBuilder().setRevoke(true).build();
         assertThat(statusOf(() -> operations("ops").rotateSigningKeys(revoke)).getCode())
@@ -209,13 +211,13 @@ final class FencingTokensTest {
         assertThat(operations("admin").rotateSigningKeys(revoke).getGeneration())
                 .isEqualTo(1);
 
-        CheckInResponse without = leases("a").checkIn(wanting("a", 2, "ledger"));
+        CheckInResponse without = leases("a").checkIn(requestingToken("a", 2, "ledger"));
         assertThat(without.getRole()).isEqualTo(Role.ROLE_PRIMARY);
         assertThat(without.getSignedFencingToken()).isEmpty();
         assertThat(without.getNextCheckInMs()).as("should check in again soon").isLessThanOrEqualTo(1_000);
 
         guarded.node.signing.publish();
-        String after = leases("a").checkIn(wanting("a", 3, "ledger")).getSignedFencingToken();
+        String after = leases("a").checkIn(requestingToken("a", 3, "ledger")).getSignedFencingToken();
         assertThat(isSigned(SignedJWT.parse(after))).isTrue();
         assertThatThrownBy(() -> verifier("ledger").verify("orders", before.getSignedFencingToken()))
                 .isInstanceOf(TokenRefusedException.class)
@@ -242,7 +244,7 @@ final class FencingTokensTest {
         return ClusterOperationsServiceGrpc.newBlockingStub(guarded.showing(token));
     }
 
-    private static CheckInRequest wanting(String instance, long seq, String audience) {
+    private static CheckInRequest requestingToken(String instance, long seq, String audience) {
         return checkIn("orders", instance, 11, seq).setFencingAudience(audience).build();
     }
 }

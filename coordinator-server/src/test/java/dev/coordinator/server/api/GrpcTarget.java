@@ -44,7 +44,7 @@ public final class GrpcTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) throws Exception {
+    public boolean accepts(byte[] input) throws Exception {
         if (input.length == 0) {
             return false;
         }

@@ -50,7 +50,7 @@ final class HandshakeFailureAuditTest {
                         ClientAuth.REQUIRED,
                         Optional.empty()),
                 InstantSource.system());
-        node = TestNode.speaking(
+        node = TestNode.withTls(
                 tls, new ApiSecurity(Optional.empty(), audited::add, LimitMeter.NONE, counted::incrementAndGet));
     }
 

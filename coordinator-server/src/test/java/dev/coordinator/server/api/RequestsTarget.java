@@ -61,7 +61,7 @@ public final class RequestsTarget implements FuzzTarget {
     private static final CheckInRequest SECOND =
             CheckInRequest.newBuilder().setPool("p").setInstanceId("b").build();
 
-    private static final CheckInRequest UNFIT =
+    private static final CheckInRequest UNELECTABLE =
             SECOND.toBuilder().setElectable(false).setUnelectableReason("full").build();
 
     private static final long WALL = 1_800_000_000_000L;
@@ -89,7 +89,7 @@ public final class RequestsTarget implements FuzzTarget {
             bytes -> OperationRequestParser.parse(DeletePoolRequest.parseFrom(bytes)));
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         LeaseStateMachine state = new LeaseStateMachine();
         long millis = 0;
         boolean taken = false;
@@ -102,8 +102,10 @@ public final class RequestsTarget implements FuzzTarget {
             }
         }
         if (taken) {
-            StateSnapshot image = state.snapshot();
-            require(LeaseStateMachine.from(image).snapshot().equals(image), "a state changes when it is restored");
+            StateSnapshot snapshot = state.snapshot();
+            require(
+                    LeaseStateMachine.from(snapshot).snapshot().equals(snapshot),
+                    "a state changes when it is restored");
             state.list("", Optional.empty(), 100).forEach(pool -> readable(pool, state));
         }
         return taken;
@@ -177,7 +179,7 @@ public final class RequestsTarget implements FuzzTarget {
                         SECOND,
                         FIRST,
                         PauseRequest.newBuilder().setPool("p").setForMs(60_000).build(),
-                        UNFIT));
+                        UNELECTABLE));
     }
 
     private static List<byte[]> ofInstances() {

@@ -157,11 +157,11 @@ final class TestNode implements AutoCloseable {
         return new TestNode(new ImmediateLog(), settings(0, LIMITS, true), apiSecurity, signing, List.of());
     }
 
-    static TestNode speaking(ListenerTls tls) throws IOException {
-        return speaking(tls, ApiSecurity.UNRESTRICTED);
+    static TestNode withTls(ListenerTls tls) throws IOException {
+        return withTls(tls, ApiSecurity.UNRESTRICTED);
     }
 
-    static TestNode speaking(ListenerTls tls, ApiSecurity apiSecurity) throws IOException {
+    static TestNode withTls(ListenerTls tls, ApiSecurity apiSecurity) throws IOException {
         return new TestNode(
                 new ImmediateLog(),
                 new ApiServerConfig(

@@ -73,9 +73,9 @@ final class TestNodes implements VoterConfiguration, LocalNode {
         return certificates;
     }
 
-    private void replace(RosterUpdate next, UpdateCallback completion) {
+    private void replace(RosterUpdate next, UpdateCallback callback) {
         rosterHolder.replicated(rosterHolder.history().after(next, WALL));
-        completion.applied(true);
+        callback.applied(true);
     }
 
     static ClusterMember member(String name, int number) {
@@ -139,7 +139,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
     }
 
     @Override
-    public void avoidLeadership(boolean isAside) {
-        draining = isAside;
+    public void avoidLeadership(boolean avoid) {
+        draining = avoid;
     }
 }

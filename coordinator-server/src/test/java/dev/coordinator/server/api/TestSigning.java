@@ -31,9 +31,9 @@ final class TestSigning implements AutoCloseable {
     }
 
     SigningContext signing() {
-        return new SigningContext(signer, rosterHolder, () -> now, (update, completion) -> {
+        return new SigningContext(signer, rosterHolder, () -> now, (update, callback) -> {
             apply(update);
-            completion.applied(true);
+            callback.applied(true);
         });
     }
 

@@ -132,15 +132,15 @@ final class AccessControlTest {
     void unixSocketAndAnonymousCallersArePrincipalsFromTheFile() throws Exception {
         AccessNode node = new AccessNode(folder, "unix_socket: local", "anonymous: anyone");
 
-        assertThat(known(node.showingNothing(true)).name()).isEqualTo("local");
-        assertThat(known(node.showingNothing(false)).name()).isEqualTo("anyone");
+        assertThat(known(node.withoutCredentials(true)).name()).isEqualTo("local");
+        assertThat(known(node.withoutCredentials(false)).name()).isEqualTo("anyone");
         assertThat(rejected(node.showing("bad")).reason())
                 .isEqualTo(AuthenticationFailure.CredentialProblem.BAD_CREDENTIAL);
 
         node.write("grants: []");
         node.reloadRules();
 
-        assertThat(rejected(node.showingNothing(true)).reason())
+        assertThat(rejected(node.withoutCredentials(true)).reason())
                 .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
     }
 
@@ -193,7 +193,7 @@ final class AccessControlTest {
         node.reloadRules();
 
         assertThat(node.control().status().failure()).isEmpty();
-        assertThat(known(node.showingNothing(false)).name()).isEqualTo("anyone");
+        assertThat(known(node.withoutCredentials(false)).name()).isEqualTo("anyone");
     }
 
     @Test

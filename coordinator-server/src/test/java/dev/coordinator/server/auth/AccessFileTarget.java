@@ -38,7 +38,7 @@ public final class AccessFileTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) throws IOException {
+    public boolean accepts(byte[] input) throws IOException {
         Files.write(file, input);
         ConfigErrors configErrors = new ConfigErrors("access");
         Optional<AccessRules> accessRules = YamlParser.read(file, new FileReader(), configErrors)

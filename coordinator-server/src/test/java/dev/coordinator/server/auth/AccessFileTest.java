@@ -86,9 +86,9 @@ final class AccessFileTest {
                 "unix_socket: " + text,
                 "grants: [{to: ['*'], may: [administer], pools: ['*']}]");
 
-        assertThat(AccessNode.rejected(node.showingNothing(false)).reason())
+        assertThat(AccessNode.rejected(node.withoutCredentials(false)).reason())
                 .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
-        assertThat(AccessNode.rejected(node.showingNothing(true)).reason())
+        assertThat(AccessNode.rejected(node.withoutCredentials(true)).reason())
                 .isEqualTo(AuthenticationFailure.CredentialProblem.NO_CREDENTIAL);
     }
 

@@ -87,7 +87,7 @@ final class AccessNode {
         return control.authenticate(new CallerCredentials(Optional.empty(), certificate, false, "10.0.0.1"));
     }
 
-    AuthenticationResult showingNothing(boolean local) {
+    AuthenticationResult withoutCredentials(boolean local) {
         return control.authenticate(new CallerCredentials(Optional.empty(), ClientCertificate.NONE, local, "10.0.0.1"));
     }
 

@@ -68,7 +68,7 @@ final class DocumentedAccessRulesTest {
 
     @Test
     void operatorsMayDoEverythingExceptCheckIn() {
-        Authentication ops = known(node.showingNothing(true));
+        Authentication ops = known(node.withoutCredentials(true));
 
         assertThat(ops.name()).isEqualTo("ops");
         assertThat(ops.isPermitted(RequiredPermission.ofAllPools(Permission.ADMINISTER)))

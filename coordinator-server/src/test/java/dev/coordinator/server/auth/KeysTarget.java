@@ -11,7 +11,7 @@ import java.util.List;
 public final class KeysTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         try {
             IssuerKeys.parse(new String(input, StandardCharsets.UTF_8));
             return true;

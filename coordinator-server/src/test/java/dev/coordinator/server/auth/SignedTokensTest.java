@@ -91,7 +91,8 @@ final class SignedTokensTest {
     @Test
     void invalidTokensAreRejected() throws Exception {
         assertRejected(TestTokenIssuer.unsigned(TestTokenIssuer.about("x", NOW.plusSeconds(60))), "token is unknown");
-        assertRejected(issuer.confused(TestTokenIssuer.about("x", NOW.plusSeconds(60))), "not signed by a key");
+        assertRejected(
+                issuer.withAlgorithmConfusion(TestTokenIssuer.about("x", NOW.plusSeconds(60))), "not signed by a key");
         assertRejected(
                 new TestTokenIssuer("k1").signed(TestTokenIssuer.about("x", NOW.plusSeconds(60))),
                 "not signed by a key");
@@ -182,7 +183,7 @@ final class SignedTokensTest {
     @Test
     void callersWithoutASignedTokenDontUseUpSignatureChecks() {
         for (int i = 0; i < 2 * RateLimiter.MAX_FAILURES; i++) {
-            rejected(node.showingNothing(false));
+            rejected(node.withoutCredentials(false));
             rejected(node.showing("no signed one"));
         }
 

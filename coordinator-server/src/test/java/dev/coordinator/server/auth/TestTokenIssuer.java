@@ -116,8 +116,8 @@ public final class TestTokenIssuer {
         return new PlainJWT(claims.build()).serialize();
     }
 
-    /** Token with a MAC whose secret is the text of the public key, which anybody can compute. */
-    String confused(JWTClaimsSet.Builder claims) {
+    /** Token with a MAC whose secret is the text of the public key, which any caller can compute. */
+    String withAlgorithmConfusion(JWTClaimsSet.Builder claims) {
         try {
             SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims.build());
             token.sign(new MACSigner(pem().getBytes(StandardCharsets.UTF_8)));

@@ -44,14 +44,14 @@ public final class TokensTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         String header = new String(input, StandardCharsets.ISO_8859_1);
         CallerCredentials shown = new CallerCredentials(Optional.of(header), ClientCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus =
                 new AccessPolicy(accessRules, new SignatureRateLimiter(System::nanoTime)).evaluate(shown, true);
         if (credentialStatus.failure().isPresent()) {
             String why = credentialStatus.failure().get().message();
-            require(header.length() < 24 || !why.contains(header.substring(8)), "a refusal tells the token");
+            require(header.length() < 24 || !why.contains(header.substring(8)), "a rejection reveals the token");
             return false;
         }
         boolean isKnown = credentialStatus.credentialKind().equals("token")

@@ -40,7 +40,7 @@ public final class ConfigurationTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) throws IOException {
+    public boolean accepts(byte[] input) throws IOException {
         int end = 0;
         while (end < input.length && input[end] != 0) {
             end++;

@@ -14,7 +14,7 @@ public final class DnsTarget implements FuzzTarget {
     private final DnsZone zone = new DnsZone("c.test", () -> List.of("10.0.0.1"));
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         Optional<DnsQuery> query = DnsQuery.parse(Dig.bytes(input));
         if (query.isEmpty() || query.get().error().isPresent()) {
             return false;

@@ -28,28 +28,28 @@ public final class ChecksumFixer {
     }
 
     /** For a snapshot, whose last eight bytes are the checksum of all bytes before them. */
-    public static byte[] ofImage(byte[] image) {
-        byte[] mended = image.clone();
-        int end = mended.length - Long.BYTES;
+    public static byte[] ofSnapshot(byte[] snapshot) {
+        byte[] fixed = snapshot.clone();
+        int end = fixed.length - Long.BYTES;
         if (end > 0) {
-            ByteBuffer.wrap(mended).putLong(end, of(mended, 0, end));
+            ByteBuffer.wrap(fixed).putLong(end, of(fixed, 0, end));
         }
-        return mended;
+        return fixed;
     }
 
     /** For a backup, in which a checksum follows each record. */
     public static byte[] ofBackup(byte[] backup, int magic) {
-        ByteBuffer mended = ByteBuffer.wrap(backup.clone());
+        ByteBuffer fixed = ByteBuffer.wrap(backup.clone());
         int at = magic;
-        while (at + 2 * Integer.BYTES <= mended.capacity()) {
-            int length = mended.getInt(at);
+        while (at + 2 * Integer.BYTES <= fixed.capacity()) {
+            int length = fixed.getInt(at);
             int end = at + Integer.BYTES + length;
-            if (length < 0 || end < 0 || end + Integer.BYTES > mended.capacity()) {
+            if (length < 0 || end < 0 || end + Integer.BYTES > fixed.capacity()) {
                 break;
             }
-            mended.putInt(end, (int) of(mended.array(), at + Integer.BYTES, length));
+            fixed.putInt(end, (int) of(fixed.array(), at + Integer.BYTES, length));
             at = end + Integer.BYTES;
         }
-        return mended.array();
+        return fixed.array();
     }
 }

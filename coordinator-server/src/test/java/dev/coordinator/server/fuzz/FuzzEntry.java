@@ -16,6 +16,6 @@ public final class FuzzEntry {
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
-        Objects.requireNonNull(target).takes(input);
+        Objects.requireNonNull(target).accepts(input);
     }
 }

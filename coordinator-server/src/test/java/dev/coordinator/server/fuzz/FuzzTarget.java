@@ -10,7 +10,7 @@ import java.util.List;
 public interface FuzzTarget {
 
     /** Decodes {@code input}, checks the result, and returns whether the input was accepted. */
-    boolean takes(byte[] input) throws Exception;
+    boolean accepts(byte[] input) throws Exception;
 
     /** Valid inputs from our own encoders or written by hand; all must be accepted. The fuzzer starts with them. */
     List<byte[]> seeds() throws Exception;

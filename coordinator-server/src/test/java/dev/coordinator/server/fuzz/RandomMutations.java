@@ -8,7 +8,9 @@ import java.util.Random;
 final class RandomMutations {
 
     private static final int MAX_BYTES = 4_096;
-    private static final byte[] TELLING = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff, '0', '"', '[', '{', '\n', '%', ':'};
+    private static final byte[] BOUNDARY_BYTES = {
+        0, 1, 0x7f, (byte) 0x80, (byte) 0xff, '0', '"', '[', '{', '\n', '%', ':'
+    };
 
     private final Random random;
     private final List<byte[]> corpus;
@@ -35,7 +37,7 @@ final class RandomMutations {
         int length = Math.min(bytes.length - at, 1 + random.nextInt(8));
         return switch (random.nextInt(7)) {
             case 0, 1 -> with(bytes, at, each -> (byte) (each ^ 1 << random.nextInt(8)));
-            case 2 -> with(bytes, at, each -> TELLING[random.nextInt(TELLING.length)]);
+            case 2 -> with(bytes, at, each -> BOUNDARY_BYTES[random.nextInt(BOUNDARY_BYTES.length)]);
             case 3 -> spliced(bytes, at, at + length, new byte[0]);
             case 4 -> spliced(bytes, at, at, Arrays.copyOfRange(bytes, at, at + length));
             case 5 -> Arrays.copyOf(bytes, at);

@@ -31,17 +31,17 @@ final class RandomMutationsTest {
         RandomMutations randomMutations = new RandomMutations(SEED, corpus);
         int taken = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            taken += takes(target, name, randomMutations.next()) ? 1 : 0;
+            taken += accepts(target, name, randomMutations.next()) ? 1 : 0;
         }
 
         System.out.printf("FUZZ %s: %,d inputs by chance, %,d taken%n", name, ROUNDS, taken);
-        assertThat(taken).as("inputs that were taken, of %d", ROUNDS).isBetween(1, ROUNDS - 1);
+        assertThat(taken).as("inputs that were accepted, of %d", ROUNDS).isBetween(1, ROUNDS - 1);
     }
 
     @SuppressWarnings("CatchingUnchecked") // StackOverflowError and OutOfMemoryError are findings too
-    private static boolean takes(FuzzTarget target, String name, byte[] input) throws IOException {
+    private static boolean accepts(FuzzTarget target, String name, byte[] input) throws IOException {
         try {
-            return target.takes(input);
+            return target.accepts(input);
         } catch (Throwable finding) {
             Path folder = Files.createDirectories(Path.of("target/fuzz"));
             Path file = Files.write(Files.createTempFile(folder, name + "-", ".found"), input);

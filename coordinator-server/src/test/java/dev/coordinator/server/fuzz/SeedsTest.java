@@ -27,7 +27,9 @@ final class SeedsTest {
 
         assertThat(seeds).isNotEmpty();
         for (int i = 0; i < seeds.size(); i++) {
-            assertThat(target.takes(seeds.get(i))).as("seed %d of %s", i, name).isTrue();
+            assertThat(target.accepts(seeds.get(i)))
+                    .as("seed %d of %s", i, name)
+                    .isTrue();
             if (Boolean.getBoolean("seeds.rewrite")) {
                 FuzzCorpus.writeSeed(name, i, seeds.get(i));
             }
@@ -40,7 +42,7 @@ final class SeedsTest {
         FuzzTarget target = FuzzTargets.named(name);
 
         for (Map.Entry<String, byte[]> kept : FuzzCorpus.of(name).entrySet()) {
-            boolean taken = target.takes(kept.getValue());
+            boolean taken = target.accepts(kept.getValue());
 
             assertThat(taken || !FuzzCorpus.isSeed(kept.getKey()))
                     .as("%s/%s", name, kept.getKey())

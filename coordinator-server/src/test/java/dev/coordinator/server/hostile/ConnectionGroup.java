@@ -11,7 +11,7 @@ final class ConnectionGroup implements AutoCloseable {
 
     ConnectionGroup(int number, int port, byte[] first) throws IOException {
         for (int i = 0; i < number; i++) {
-            RawSocket member = RawSocket.deaf(port);
+            RawSocket member = RawSocket.nonReading(port);
             members.add(member);
             member.offer(first);
         }

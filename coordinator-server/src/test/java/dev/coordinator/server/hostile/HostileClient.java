@@ -2,7 +2,7 @@ package dev.coordinator.server.hostile;
 
 import java.io.IOException;
 
-/** Hostile traffic of one kind against a test node. Ends by itself, whatever the node does. */
+/** Hostile traffic of one kind against a test node. Ends automatically, whatever the node does. */
 @FunctionalInterface
 public interface HostileClient {
 

@@ -9,7 +9,7 @@ public final class PingFlood implements HostileClient {
 
     @Override
     public void commit(TargetNode targetNode) throws IOException {
-        try (RawHttp2 connection = RawHttp2.deaf(targetNode.grpc())) {
+        try (RawHttp2 connection = RawHttp2.nonReading(targetNode.grpc())) {
             boolean isOpen = true;
             for (int i = 0; i < PINGS && isOpen; i++) {
                 isOpen = connection.frame(RawHttp2.PING, 0, 0, new byte[8]);

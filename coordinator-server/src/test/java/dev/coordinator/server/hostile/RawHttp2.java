@@ -45,8 +45,8 @@ final class RawHttp2 implements AutoCloseable {
     }
 
     /** Opens a connection that never reads, with a flow-control window of zero. */
-    static RawHttp2 deaf(int port) throws IOException {
-        RawHttp2 connection = new RawHttp2(RawSocket.deaf(port), new SettingsAckCounter());
+    static RawHttp2 nonReading(int port) throws IOException {
+        RawHttp2 connection = new RawHttp2(RawSocket.nonReading(port), new SettingsAckCounter());
         connection.socket.send(PREFACE);
         connection.frame(
                 SETTINGS,

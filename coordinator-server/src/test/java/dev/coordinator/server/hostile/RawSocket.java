@@ -42,7 +42,7 @@ final class RawSocket implements AutoCloseable {
     }
 
     /** Connection that reads nothing. */
-    static RawSocket deaf(int port) throws IOException {
+    static RawSocket nonReading(int port) throws IOException {
         return new RawSocket(port, Optional.empty());
     }
 

@@ -9,7 +9,7 @@ public final class SettingsFlood implements HostileClient {
 
     @Override
     public void commit(TargetNode targetNode) throws IOException {
-        try (RawHttp2 connection = RawHttp2.deaf(targetNode.grpc())) {
+        try (RawHttp2 connection = RawHttp2.nonReading(targetNode.grpc())) {
             boolean isOpen = true;
             for (int i = 0; i < SETTINGS && isOpen; i++) {
                 isOpen = connection.frame(RawHttp2.SETTINGS, 0, 0);

@@ -9,7 +9,7 @@ public final class UnreadResponses implements HostileClient {
 
     @Override
     public void commit(TargetNode targetNode) throws IOException {
-        try (RawHttp2 connection = RawHttp2.deaf(targetNode.grpc())) {
+        try (RawHttp2 connection = RawHttp2.nonReading(targetNode.grpc())) {
             boolean isOpen = true;
             for (int i = 0; i < CALLS && isOpen; i++) {
                 int stream = connection.nextStream();

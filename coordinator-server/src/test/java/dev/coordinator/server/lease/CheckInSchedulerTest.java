@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 /** Check-in scheduler: when each instance is asked to check in next. */
 final class CheckInSchedulerTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
-    private final TestInstance d = new TestInstance(story, "d", 0xD1);
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
+    private final TestInstance d = new TestInstance(scenario, "d", 0xD1);
 
     @Test
     void allInstancesKeepTheIntervalWhileThePrimaryIsOnTime() {
@@ -23,7 +23,7 @@ final class CheckInSchedulerTest {
     void nextTwoInLineCheckInAtTheDeadlineOfAnOverduePrimary() {
         a.checksIn();
 
-        story.at(95_000);
+        scenario.at(95_000);
         b.checksIn().checksInExactlyIn(25_000);
         c.checksIn().checksInExactlyIn(25_000);
         d.checksIn().checksInIn(30_000);
@@ -32,11 +32,11 @@ final class CheckInSchedulerTest {
     @Test
     void noOneChecksInEarlyWhileThePrimaryIsOnTime() {
         a.checksIn();
-        story.set(PoolScenario.timing(30_000, 90_000));
-        story.at(45_000);
+        scenario.set(PoolScenario.timing(30_000, 90_000));
+        scenario.at(45_000);
         a.holding(1).checksIn();
 
-        story.at(80_000);
+        scenario.at(80_000);
         b.checksIn().checksInIn(30_000);
     }
 
@@ -44,7 +44,7 @@ final class CheckInSchedulerTest {
     void noOneChecksInEarlyForADistantDeadline() {
         a.checksIn();
 
-        story.at(60_000);
+        scenario.at(60_000);
         b.checksIn().checksInIn(30_000);
     }
 
@@ -52,7 +52,7 @@ final class CheckInSchedulerTest {
     void noIntervalIsShorterThanTheMinimum() {
         a.checksIn();
 
-        story.at(119_990);
+        scenario.at(119_990);
         b.checksIn().checksInExactlyIn(50);
     }
 
@@ -61,7 +61,7 @@ final class CheckInSchedulerTest {
         a.checksIn();
         a.electable(false).checksIn().checksInExactlyIn(1_000);
 
-        story.at(100_000);
+        scenario.at(100_000);
         b.checksIn().checksInExactlyIn(20_000);
         c.checksIn().checksInExactlyIn(20_000);
         d.checksIn().checksInIn(30_000);
@@ -78,7 +78,7 @@ final class CheckInSchedulerTest {
     void newRunChecksInAtTheDeadlineOfItsPredecessor() {
         a.checksIn();
         TestInstance fresh = a.run(0xA2);
-        story.at(100_000);
+        scenario.at(100_000);
 
         long nonce = fresh.checksIn().nonce();
 
@@ -88,10 +88,10 @@ final class CheckInSchedulerTest {
     @Test
     void pollingClientTakesOverAtTheDeadline() {
         a.checksIn();
-        story.at(95_000);
+        scenario.at(95_000);
         b.checksIn().checksInExactlyIn(25_000);
 
-        story.at(120_000);
+        scenario.at(120_000);
 
         b.checksIn().isPrimary(2);
     }
@@ -100,9 +100,9 @@ final class CheckInSchedulerTest {
     void jitterNeverDelaysTheNextInLinePastTheDeadline() {
         a.checksIn();
 
-        story.at(86_999);
+        scenario.at(86_999);
         b.checksIn().checksInIn(30_000);
-        story.at(87_000);
+        scenario.at(87_000);
         b.checksIn().checksInExactlyIn(33_000);
     }
 
@@ -117,9 +117,9 @@ final class CheckInSchedulerTest {
     @Test
     void partiesOfAHandoverCheckInTenTimesAsOften() {
         a.checksIn();
-        story.set(PoolScenario.timing(3_000, 90_000));
+        scenario.set(PoolScenario.timing(3_000, 90_000));
         b.checksIn();
-        story.switchesOverTo(b);
+        scenario.switchesOverTo(b);
 
         a.holding(1).checksIn().checksInExactlyIn(300);
     }

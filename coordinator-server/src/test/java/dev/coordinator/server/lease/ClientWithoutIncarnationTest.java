@@ -10,17 +10,17 @@ import org.junit.jupiter.api.Test;
 /** Clients without an incarnation and sequence numbers, and what they can't do to clients that have them. */
 final class ClientWithoutIncarnationTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance bareA = story.a.bare();
-    private final TestInstance bareB = story.b.bare();
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance bareA = scenario.a.bare();
+    private final TestInstance bareB = scenario.b.bare();
 
     @Test
     void requestsOfABareClientCountInOrderOfArrival() {
         bareA.checksIn().isPrimary(1);
         bareB.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
-        story.at(30_000);
+        scenario.at(30_000);
         bareA.checksIn().isPrimary(1);
-        story.is("HELD a 1 until 150000");
+        scenario.is("HELD a 1 until 150000");
     }
 
     @Test
@@ -35,7 +35,7 @@ final class ClientWithoutIncarnationTest {
 
         bareA.electable(false).checksIn().isUnelectable();
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
@@ -44,7 +44,7 @@ final class ClientWithoutIncarnationTest {
 
         bareA.electable(false).holding(1).checksIn().isUnelectable();
 
-        story.is("VACANT");
+        scenario.is("VACANT");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class ClientWithoutIncarnationTest {
 
         bareA.releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
@@ -64,7 +64,7 @@ final class ClientWithoutIncarnationTest {
 
         bareA.holding(1).releasing().checksIn();
 
-        story.is("HELD a 2 until 120000");
+        scenario.is("HELD a 2 until 120000");
     }
 
     @Test
@@ -76,9 +76,9 @@ final class ClientWithoutIncarnationTest {
         bareA.electable(false).holding(1).releasing().checksIn().isDraining(2, PoolScenario.VALID, PoolScenario.TTL);
         bareA.holding(1).checksIn().isDraining(2, PoolScenario.VALID, PoolScenario.TTL);
 
-        story.at(30_000);
+        scenario.at(30_000);
         bareA.electable(true).holding(2).checksIn().isPrimary(2);
-        story.is("HELD a 2 until 150000");
+        scenario.is("HELD a 2 until 150000");
     }
 
     @Test
@@ -91,71 +91,71 @@ final class ClientWithoutIncarnationTest {
 
     @Test
     void bareRequestNeverActsForAnIdentifiedRun() {
-        story.a.checksIn().isPrimary(1);
+        scenario.a.checksIn().isPrimary(1);
 
         bareA.releasing().checksIn().isRejected(RejectionReason.INCARNATION_REQUIRED, "incarnation");
         bareA.leaves().isRejected(RejectionReason.INCARNATION_REQUIRED, "incarnation");
-        story.at(PoolScenario.RETENTION - 1);
+        scenario.at(PoolScenario.RETENTION - 1);
         bareA.checksIn().isRejected(RejectionReason.INCARNATION_REQUIRED, "incarnation");
     }
 
     @Test
     void bareClientTakesTheInstanceOfARunThatLeft() {
-        story.a.checksIn();
-        story.a.leaves();
+        scenario.a.checksIn();
+        scenario.a.leaves();
 
         bareA.checksIn().isPrimary(2);
 
-        story.a.checksIn().isSuperseded(RoleReason.REPLACED);
+        scenario.a.checksIn().isSuperseded(RoleReason.REPLACED);
     }
 
     @Test
     void identifiedRunReplacesALiveBareClientOnlyAfterProofAndDoesNotInheritItsLease() {
         bareA.checksIn().isPrimary(1);
 
-        long nonce = story.a.checksIn().nonce();
-        story.a.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+        long nonce = scenario.a.checksIn().nonce();
+        scenario.a.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
         bareA.checksIn().isRejected(RejectionReason.INCARNATION_REQUIRED);
     }
 
     @Test
     void identifiedRunReplacesALostBareClient() {
         bareA.electable(false).checksIn();
-        story.at(PoolScenario.TTL - 1);
-        story.a.checksIn().nonce();
+        scenario.at(PoolScenario.TTL - 1);
+        scenario.a.checksIn().nonce();
 
-        story.at(PoolScenario.TTL);
-        story.a.checksIn().isPrimary(1);
+        scenario.at(PoolScenario.TTL);
+        scenario.a.checksIn().isPrimary(1);
     }
 
     @Test
     void bareGrantCannotBeCertifiedDead() {
         bareA.checksIn().isPrimary(1);
-        long nonce = story.a.checksIn().nonce();
+        long nonce = scenario.a.checksIn().nonce();
 
-        story.a.naming(bareA).echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+        scenario.a.naming(bareA).echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void lostBareClientKeepsItsInstanceWhileItHoldsTheLease() {
         bareA.checksIn().isPrimary(1);
-        story.set(PoolScenario.timing(1_000, 3_000));
+        scenario.set(PoolScenario.timing(1_000, 3_000));
 
-        story.at(60_000);
-        story.a.checksIn().nonce();
+        scenario.at(60_000);
+        scenario.a.checksIn().nonce();
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void bareClientThatReplacesAnIdentifiedRunGetsNoHandle() {
-        story.a.checksIn();
-        story.a.leaves();
+        scenario.a.checksIn();
+        scenario.a.leaves();
 
-        assertThat(story.a.bare().checksIn().answer().renewalHandle()).isEqualTo(RenewalHandle.NONE);
+        assertThat(scenario.a.bare().checksIn().answer().renewalHandle()).isEqualTo(RenewalHandle.NONE);
     }
 }

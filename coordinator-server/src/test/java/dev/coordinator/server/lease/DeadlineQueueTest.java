@@ -40,11 +40,11 @@ final class DeadlineQueueTest {
         index.schedule(gone, time(50));
         index.pollDue(time(50));
         index.remove(gone);
-        Pool namesake = pool("p");
+        Pool recreated = pool("p");
 
-        index.schedule(namesake, time(100));
+        index.schedule(recreated, time(100));
 
-        assertThat(index.pollDue(time(100))).hasSize(1).first().isSameAs(namesake);
+        assertThat(index.pollDue(time(100))).hasSize(1).first().isSameAs(recreated);
     }
 
     @Test

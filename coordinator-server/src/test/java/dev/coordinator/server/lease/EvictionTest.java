@@ -13,48 +13,48 @@ import org.junit.jupiter.api.Test;
 /** Eviction, an operator's end of a run: cases that the scenarios don't cover. */
 final class EvictionTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @BeforeEach
     void aHoldsAndTheOthersStandBy() {
         a.checksIn().isPrimary(1);
         b.checksIn();
         c.checksIn();
-        story.newChanges();
+        scenario.newChanges();
     }
 
     @Test
     void evictedRunIsRememberedForTheRetentionAfterTheEviction() {
         c.leaves();
-        story.at(PoolScenario.RETENTION - 1).tick();
-        story.evicts(b).isAccepted("-", "-");
-        assertThat(story.instance(b).live()).isFalse();
+        scenario.at(PoolScenario.RETENTION - 1).tick();
+        scenario.evicts(b).isAccepted("-", "-");
+        assertThat(scenario.instance(b).live()).isFalse();
 
-        story.at(2 * PoolScenario.RETENTION - 2).tick();
+        scenario.at(2 * PoolScenario.RETENTION - 2).tick();
         b.checksIn().because(RoleReason.EVICTED);
 
-        story.at(2 * PoolScenario.RETENTION - 1).tick();
-        assertThat(story.machine.view(PoolScenario.POOL)).isEmpty();
+        scenario.at(2 * PoolScenario.RETENTION - 1).tick();
+        assertThat(scenario.machine.view(PoolScenario.POOL)).isEmpty();
     }
 
     @Test
     void evictionIsShownUntilAnotherRunReplacesTheEvictedOne() {
-        story.evicts(b);
-        assertThat(story.instance(b).eviction().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
+        scenario.evicts(b);
+        assertThat(scenario.instance(b).eviction().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
 
         b.run(0xB2).checksIn();
 
-        assertThat(story.instance(b).eviction()).isEmpty();
+        assertThat(scenario.instance(b).eviction()).isEmpty();
     }
 
     @Test
     void evictedInstanceIsRejectedAsATargetWithTheReason() {
-        story.evicts(b);
+        scenario.evicts(b);
 
-        CommandResult commandResult = story.switchesOverTo(b).commandResult();
+        CommandResult commandResult = scenario.switchesOverTo(b).commandResult();
 
         assertThat(((CommandResult.Rejected) commandResult).violations().get(0).value())
                 .contains("was evicted");
@@ -62,10 +62,10 @@ final class EvictionTest {
 
     @Test
     void recoveryEndsAnEvictedRunWhoseLeaseHadNotEnded() {
-        story.at(10_000);
-        story.evicts(a);
+        scenario.at(10_000);
+        scenario.evicts(a);
         Recovery recovery = new Recovery(1_700_000_010_000L, 0, false, PoolScenario.OPERATOR);
-        Recovery.RecoveryResult outcome = recovery.recover(story.machine.snapshot());
+        Recovery.RecoveryResult outcome = recovery.recover(scenario.machine.snapshot());
         StateSnapshot snapshot = ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
         PoolScenario after = new PoolScenario(LeaseStateMachine.from(snapshot));
 
@@ -77,23 +77,23 @@ final class EvictionTest {
 
     @Test
     void evictionDuringAFailbackNamesNoSuccessor() {
-        story.set(PoolScenario.failback(0));
+        scenario.set(PoolScenario.failback(0));
         b.priority(5).checksIn();
-        story.is("DRAINING a 1 until 120000").newChanges();
+        scenario.is("DRAINING a 1 until 120000").newChanges();
 
-        story.evicts(a);
+        scenario.evicts(a);
 
-        story.recorded("EVICTED REQUESTED a>a", "DRAINING EVICTED a>- 1");
-        assertThat(story.view().target()).isEmpty();
+        scenario.recorded("EVICTED REQUESTED a>a", "DRAINING EVICTED a>- 1");
+        assertThat(scenario.view().target()).isEmpty();
     }
 
     @Test
     void evictionDuringASwitchoverKeepsItsSuccessor() {
-        story.switchesOverTo(c);
-        story.evicts(a).isAccepted("a", "c");
+        scenario.switchesOverTo(c);
+        scenario.evicts(a).isAccepted("a", "c");
         a.holding(0).checksIn().because(RoleReason.EVICTED);
-        story.is("DESIGNATED c");
-        story.recorded(
+        scenario.is("DESIGNATED c");
+        scenario.recorded(
                 "DRAINING SWITCHOVER a>c 1",
                 "EVICTED REQUESTED a>a",
                 "DRAINING EVICTED a>c 1",
@@ -103,18 +103,18 @@ final class EvictionTest {
 
     @Test
     void evictedInstanceIsAnUnfitTargetAndOnlyTheCurrentRunCanBeEvicted() {
-        story.evicts(b);
-        story.switchesOverTo(b).isRejected(RejectionReason.UNFIT_TARGET, "to");
-        story.evicts(a);
-        story.evicts(c, 0xC2).isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
-        assertThat(story.instance(a).eviction().map(Eviction::requester)).contains(PoolScenario.OPERATOR);
-        assertThat(story.instance(c).eviction()).isEqualTo(Optional.empty());
+        scenario.evicts(b);
+        scenario.switchesOverTo(b).isRejected(RejectionReason.UNFIT_TARGET, "to");
+        scenario.evicts(a);
+        scenario.evicts(c, 0xC2).isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
+        assertThat(scenario.instance(a).eviction().map(Eviction::requester)).contains(PoolScenario.OPERATOR);
+        assertThat(scenario.instance(c).eviction()).isEqualTo(Optional.empty());
     }
 
     @Test
     void unsafeFailoverEndsAnEvictedRunAndItsLease() {
-        story.evicts(a);
-        story.operates(new Operation.Failover(Optional.of(b.id()), true));
+        scenario.evicts(a);
+        scenario.operates(new Operation.Failover(Optional.of(b.id()), true));
         b.checksIn().isPrimary(2);
         a.holding(1).checksIn().because(RoleReason.EVICTED);
     }
@@ -124,15 +124,15 @@ final class EvictionTest {
         TestInstance next = a.run(0xA2);
         long nonce = next.checksIn().nonce();
         next.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
-        story.newChanges();
+        scenario.newChanges();
 
-        story.evicts(a).isAccepted("a", "-");
+        scenario.evicts(a).isAccepted("a", "-");
 
-        story.is("DRAINING a 1 until 120000").recorded("EVICTED REQUESTED a>a", "DRAINING EVICTED a>- 1");
+        scenario.is("DRAINING a 1 until 120000").recorded("EVICTED REQUESTED a>a", "DRAINING EVICTED a>- 1");
         next.checksIn().because(RoleReason.EVICTED);
-        story.at(119_999).tick();
-        assertThat(story.leaseState()).isEqualTo("DRAINING a 1 until 120000");
-        story.at(120_000).tick();
-        assertThat(story.leaseState()).isEqualTo("VACANT");
+        scenario.at(119_999).tick();
+        assertThat(scenario.leaseState()).isEqualTo("DRAINING a 1 until 120000");
+        scenario.at(120_000).tick();
+        assertThat(scenario.leaseState()).isEqualTo("VACANT");
     }
 }

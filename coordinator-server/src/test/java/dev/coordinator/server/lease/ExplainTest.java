@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 /** Explanation of a pool: the forecast of a failover, the last changes, duplicate ids and dual claims. */
 final class ExplainTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @Test
     void forecastNamesTheSuccessorAndTheLatestTime() {
@@ -43,32 +43,32 @@ final class ExplainTest {
         InstanceId predictedChanges = explain().next().orElseThrow();
         long worst = explain().worstCaseMillis().orElseThrow();
 
-        story.at(110_000);
+        scenario.at(110_000);
         c.checksIn();
         b.checksIn();
-        story.at(120_000).tick();
+        scenario.at(120_000).tick();
 
-        story.is("DESIGNATED " + predictedChanges);
-        story.at(worst);
+        scenario.is("DESIGNATED " + predictedChanges);
+        scenario.at(worst);
         b.checksIn().isPrimary(2);
     }
 
     @Test
     void forecastSuccessorOfAHandoverIsItsActualSuccessor() {
-        assertThat(story.machine.explain(PoolScenario.POOL)).isEmpty();
+        assertThat(scenario.machine.explain(PoolScenario.POOL)).isEmpty();
         a.checksIn().isPrimary(1);
         assertThat(explain().switchoverSuccessor()).isEmpty();
         b.checksIn();
         c.priority(-1).checksIn();
-        story.pauses();
+        scenario.pauses();
         assertThat(explain().next()).isEmpty();
         assertThat(explain().switchoverSuccessor()).contains(b.id());
 
-        story.switchesOver();
+        scenario.switchesOver();
 
-        assertThat(story.view().target()).contains(b.id());
+        assertThat(scenario.view().target()).contains(b.id());
         assertThat(explain().switchoverSuccessor()).contains(b.id());
-        story.switchesOverTo(c);
+        scenario.switchesOverTo(c);
         assertThat(explain().switchoverSuccessor()).contains(c.id());
         a.holding(0).checksIn();
         assertThat(explain().switchoverSuccessor()).isEmpty();
@@ -81,12 +81,12 @@ final class ExplainTest {
         assertThat(explain().worstCaseMillis()).isEmpty();
 
         b.checksIn();
-        story.pauses();
+        scenario.pauses();
         assertThat(explain().obstacle()).isEqualTo(Explanation.Obstacle.PAUSED);
         assertThat(lines(explain())).containsExactly("b PAUSED");
-        story.resumes();
+        scenario.resumes();
 
-        story.cordons(b);
+        scenario.cordons(b);
         c.electable(false).checksIn();
         assertThat(explain().obstacle()).isEqualTo(Explanation.Obstacle.NO_CANDIDATE);
         assertThat(lines(explain())).containsExactly("b CORDONED", "c UNELECTABLE");
@@ -94,16 +94,16 @@ final class ExplainTest {
 
     @Test
     void forecastSaysHowLongABootstrapOrATombstoneLasts() {
-        story.set(PoolScenario.bootstrap(3, 0));
+        scenario.set(PoolScenario.bootstrap(3, 0));
         a.checksIn();
         assertThat(explain().obstacle()).isEqualTo(Explanation.Obstacle.BOOTSTRAPPING);
-        story.set(PoolScenario.bootstrap(3, 40_000));
+        scenario.set(PoolScenario.bootstrap(3, 40_000));
         assertThat(explain().worstCaseMillis()).hasValue(40_000 + 33_000);
 
-        story.failsOverTo(a);
+        scenario.failsOverTo(a);
         assertThat(explain().worstCaseMillis()).hasValue(33_000);
         a.checksIn().isPrimary(1);
-        story.operates(new Operation.Delete());
+        scenario.operates(new Operation.Delete());
         b.checksIn();
         assertThat(explain().next()).contains(b.id());
         assertThat(explain().worstCaseMillis()).hasValue(PoolScenario.TTL + 33_000);
@@ -112,12 +112,12 @@ final class ExplainTest {
     @Test
     void forecastSaysThatABootstrapFollowsATombstone() {
         a.checksIn().isPrimary(1);
-        story.operates(new Operation.Delete());
-        story.set(PoolScenario.bootstrap(2, 0));
+        scenario.operates(new Operation.Delete());
+        scenario.set(PoolScenario.bootstrap(2, 0));
         b.checksIn();
         assertThat(explain().obstacle()).isEqualTo(Explanation.Obstacle.BOOTSTRAPPING);
 
-        story.set(PoolScenario.bootstrap(2, 40_000));
+        scenario.set(PoolScenario.bootstrap(2, 40_000));
         assertThat(explain().worstCaseMillis()).hasValue(PoolScenario.TTL + 40_000 + 33_000);
         c.checksIn();
         assertThat(explain().worstCaseMillis()).hasValue(PoolScenario.TTL + 33_000);
@@ -128,7 +128,7 @@ final class ExplainTest {
         a.checksIn().isPrimary(1);
         b.checksIn();
         c.checksIn();
-        story.switchesOverTo(c);
+        scenario.switchesOverTo(c);
 
         assertThat(explain().next()).contains(c.id());
         assertThat(lines(explain())).containsExactly("c CHOSEN", "b NOT_THE_TARGET");
@@ -137,26 +137,26 @@ final class ExplainTest {
     @Test
     void expiryRecordsTheMissedCheckInsAndWhyOthersWereNotChosen() {
         a.checksIn().isPrimary(1);
-        story.at(100_000);
+        scenario.at(100_000);
         b.electable(false).checksIn();
         c.checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(120_000);
+        scenario.at(120_000);
         c.checksIn().isPrimary(2);
 
-        List<Change> news = story.newChanges();
+        List<Change> news = scenario.newChanges();
         assertThat(news).extracting(Change::kind).contains(ChangeKind.VACATED, ChangeKind.GRANTED);
         Change granted = news.get(news.size() - 1);
         assertThat(granted.trigger()).isEqualTo(new Trigger(ChangeCause.EXPIRED, Requester.NONE, 4));
-        assertThat(story.ranking()).containsExactly("c CHOSEN", "b UNELECTABLE", "a LOST");
+        assertThat(scenario.ranking()).containsExactly("c CHOSEN", "b UNELECTABLE", "a LOST");
     }
 
     @Test
     void reasonReportedByTheInstanceIsRecorded() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        Command.CheckIn word = new Command.CheckIn(
+        Command.CheckIn checkIn = new Command.CheckIn(
                 PoolScenario.POOL,
                 a.id(),
                 new IncarnationId(0xA1),
@@ -168,10 +168,10 @@ final class ExplainTest {
                 false,
                 true);
 
-        story.does(word);
+        scenario.does(checkIn);
         b.checksIn().isPrimary(2);
 
-        assertThat(story.lastChange().trigger().requester().comment()).isEqualTo("disk full");
+        assertThat(scenario.lastChange().trigger().requester().comment()).isEqualTo("disk full");
     }
 
     @Test
@@ -181,17 +181,17 @@ final class ExplainTest {
             a.holding(0).checksIn();
         }
         for (int i = 0; i < 300; i++) {
-            story.pauses();
-            story.resumes();
+            scenario.pauses();
+            scenario.resumes();
         }
-        List<Change> history = story.machine.history(PoolScenario.POOL).orElseThrow();
+        List<Change> history = scenario.machine.history(PoolScenario.POOL).orElseThrow();
         List<Change> grants = history.stream()
                 .filter(change -> change.kind() == ChangeKind.GRANTED)
                 .toList();
         assertThat(grants).hasSize(64);
         assertThat(grants.get(63).epoch()).isEqualTo(101);
         assertThat(history).hasSize(128);
-        assertThat(LeaseStateMachine.from(story.machine.snapshot()).history(PoolScenario.POOL))
+        assertThat(LeaseStateMachine.from(scenario.machine.snapshot()).history(PoolScenario.POOL))
                 .contains(history);
     }
 
@@ -201,7 +201,7 @@ final class ExplainTest {
         b.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         b.holding(1).checksIn();
 
-        assertThat(story.view().dualClaims())
+        assertThat(scenario.view().dualClaims())
                 .containsExactly(new DualClaim(
                         b.id(),
                         new IncarnationInfo(new IncarnationId(0xB1), ""),
@@ -211,7 +211,7 @@ final class ExplainTest {
         for (long epoch = 100; epoch < 120; epoch++) {
             b.holding(epoch).checksIn();
         }
-        assertThat(story.view().dualClaims())
+        assertThat(scenario.view().dualClaims())
                 .hasSize(Pool.MAX_DUAL_CLAIMS)
                 .last()
                 .extracting(DualClaim::epoch)
@@ -224,22 +224,22 @@ final class ExplainTest {
         TestInstance other = a.run(0xA2);
         long nonce = other.checksIn().nonce();
         other.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
-        assertThat(story.instance(a).duplicateId()).isEmpty();
-        story.newChanges();
+        assertThat(scenario.instance(a).duplicateId()).isEmpty();
+        scenario.newChanges();
 
         a.holding(1).checksIn().isSuperseded(RoleReason.REPLACED);
         a.holding(1).checksIn();
 
-        DuplicateId duplicateId = story.instance(a).duplicateId().orElseThrow();
+        DuplicateId duplicateId = scenario.instance(a).duplicateId().orElseThrow();
         assertThat(duplicateId.owner().incarnation()).isEqualTo(new IncarnationId(0xA2));
         assertThat(duplicateId.other().incarnation()).isEqualTo(new IncarnationId(0xA1));
-        story.recorded("DUPLICATE_ID NONE a>a");
-        assertThat(story.lastChange().trigger().requester().comment())
+        scenario.recorded("DUPLICATE_ID NONE a>a");
+        assertThat(scenario.lastChange().trigger().requester().comment())
                 .isEqualTo("incarnation 161 checks in beside incarnation 162");
     }
 
     private Explanation explain() {
-        return story.machine.explain(PoolScenario.POOL).orElseThrow();
+        return scenario.machine.explain(PoolScenario.POOL).orElseThrow();
     }
 
     private static List<String> lines(Explanation explanation) {
@@ -250,14 +250,14 @@ final class ExplainTest {
 
     @Test
     void successorIsAnInstanceThatIsOnTimeAlthoughItHasJustYielded() {
-        story.a.checksIn();
-        story.b.checksIn();
-        story.at(60_000);
-        story.a.holding(1).checksIn();
-        story.c.checksIn();
-        story.c.releasing().checksIn();
+        scenario.a.checksIn();
+        scenario.b.checksIn();
+        scenario.at(60_000);
+        scenario.a.holding(1).checksIn();
+        scenario.c.checksIn();
+        scenario.c.releasing().checksIn();
 
-        assertThat(story.machine.explain(PoolScenario.POOL).orElseThrow().next())
-                .contains(story.c.id());
+        assertThat(scenario.machine.explain(PoolScenario.POOL).orElseThrow().next())
+                .contains(scenario.c.id());
     }
 }

@@ -11,15 +11,15 @@ final class FailbackTest {
 
     private static final long HOLD_DOWN = 50_000;
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @Test
     void withoutFailbackABetterCandidateNeverReplacesAHealthyPrimary() {
         a.checksIn();
         for (long time = 0; time < 600_000; time += 30_000) {
-            story.at(time);
+            scenario.at(time);
             b.priority(9).checksIn();
             a.holding(1).checksIn().isPrimary(1);
         }
@@ -28,107 +28,107 @@ final class FailbackTest {
     @Test
     void failbackBeginsWhenTheBetterCandidateWasHealthyForTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(30_000);
+        scenario.at(30_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
-        story.at(HOLD_DOWN - 1).tick().is("HELD a 1 until 150000");
+        scenario.at(HOLD_DOWN - 1).tick().is("HELD a 1 until 150000");
 
-        story.at(HOLD_DOWN).tick().is("DRAINING a 1 until 150000").recorded("DRAINING FAILBACK a>b 1");
+        scenario.at(HOLD_DOWN).tick().is("DRAINING a 1 until 150000").recorded("DRAINING FAILBACK a>b 1");
 
         a.holding(1).checksIn().isDraining(1, PoolScenario.VALID, 60_000);
         a.holding(0).checksIn().isStandby(RoleReason.YIELDED);
         b.checksIn().isPrimary(2);
-        assertThat(story.lastChange().cause()).isEqualTo(ChangeCause.FAILBACK);
+        assertThat(scenario.lastChange().cause()).isEqualTo(ChangeCause.FAILBACK);
     }
 
     @Test
     void holdDownStartsAgainAfterEveryInterruption() {
         givenAHoldsAndABetterOneComes();
-        story.at(30_000);
+        scenario.at(30_000);
         b.electable(false).checksIn();
         b.electable(true).checksIn();
         a.holding(1).checksIn();
 
-        story.at(60_000);
+        scenario.at(60_000);
         a.holding(1).checksIn().isPrimary(1);
         b.checksIn();
-        story.at(79_999).tick().is("HELD a 1 until 180000");
-        story.at(80_000).tick().is("DRAINING a 1 until 180000");
+        scenario.at(79_999).tick().is("HELD a 1 until 180000");
+        scenario.at(80_000).tick().is("DRAINING a 1 until 180000");
     }
 
     @Test
     void lossInterruptsTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(119_000);
+        scenario.at(119_000);
         a.holding(1).checksIn().isPrimary(1);
-        story.at(130_000);
+        scenario.at(130_000);
         b.checksIn();
-        story.at(160_000);
+        scenario.at(160_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
 
-        story.at(179_999).tick().is("HELD a 1 until 280000");
-        story.at(180_000).tick().is("DRAINING a 1 until 280000");
+        scenario.at(179_999).tick().is("HELD a 1 until 280000");
+        scenario.at(180_000).tick().is("DRAINING a 1 until 280000");
     }
 
     @Test
     void cordonInterruptsTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(30_000).cordons(b);
-        story.uncordons(b);
+        scenario.at(30_000).cordons(b);
+        scenario.uncordons(b);
         a.holding(1).checksIn();
-        story.at(59_000);
+        scenario.at(59_000);
         b.checksIn();
         a.holding(1).checksIn();
 
-        story.at(79_999).tick().is("HELD a 1 until 179000");
-        story.at(80_000).tick().is("DRAINING a 1 until 179000");
+        scenario.at(79_999).tick().is("HELD a 1 until 179000");
+        scenario.at(80_000).tick().is("DRAINING a 1 until 179000");
     }
 
     @Test
     void leavingInterruptsTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(30_000);
+        scenario.at(30_000);
         b.leaves();
         b.run(0xB2).priority(5).checksIn();
         a.holding(1).checksIn();
 
-        story.at(70_000).tick().is("HELD a 1 until 150000");
-        story.at(79_999);
+        scenario.at(70_000).tick().is("HELD a 1 until 150000");
+        scenario.at(79_999);
         a.holding(1).checksIn().isPrimary(1);
     }
 
     @Test
     void failbackGoesOnlyToACandidateThatIsOnTimeAndItsNextCheckInCounts() {
         givenAHoldsAndABetterOneComes();
-        story.at(49_000);
+        scenario.at(49_000);
         a.holding(1).checksIn().isPrimary(1);
-        story.at(60_000);
+        scenario.at(60_000);
         a.holding(1).checksIn().isPrimary(1);
-        assertThat(story.machine.nextDue()).hasValue(new ClusterTime(120_000));
+        assertThat(scenario.machine.nextDue()).hasValue(new ClusterTime(120_000));
 
         b.checksIn();
 
-        story.is("DRAINING a 1 until 180000");
+        scenario.is("DRAINING a 1 until 180000");
     }
 
     @Test
     void overduePrimaryIsNotAskedToHandOver() {
         givenAHoldsAndABetterOneComes();
-        story.at(46_000);
+        scenario.at(46_000);
 
         b.checksIn();
 
-        story.at(HOLD_DOWN).tick().is("HELD a 1 until 120000");
+        scenario.at(HOLD_DOWN).tick().is("HELD a 1 until 120000");
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
     }
 
     @Test
     void primaryReceivesTheRequestToStopInTheSameResponse() {
         givenAHoldsAndABetterOneComes();
-        story.at(44_000);
+        scenario.at(44_000);
         b.checksIn();
-        story.at(60_000);
+        scenario.at(60_000);
 
         a.holding(1).checksIn().isDraining(1, PoolScenario.VALID, 60_000);
     }
@@ -136,39 +136,39 @@ final class FailbackTest {
     @Test
     void cancelledFailbackIsRepeatedOnlyAfterTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(44_000);
+        scenario.at(44_000);
         b.checksIn();
-        story.at(60_000);
+        scenario.at(60_000);
         a.holding(1).checksIn().isDraining(1, PoolScenario.VALID, 60_000);
         b.checksIn();
-        story.at(100_000);
+        scenario.at(100_000);
         a.holding(1).checksIn();
         b.checksIn();
-        story.at(120_000).tick().is("HELD a 1 until 220000");
-        assertThat(story.lastChange().cause()).isEqualTo(ChangeCause.TIMED_OUT);
+        scenario.at(120_000).tick().is("HELD a 1 until 220000");
+        assertThat(scenario.lastChange().cause()).isEqualTo(ChangeCause.TIMED_OUT);
 
-        story.at(140_000);
+        scenario.at(140_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
-        story.at(170_000);
+        scenario.at(170_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
-        story.at(179_999).tick().is("HELD a 1 until 290000");
-        story.at(180_000).tick().is("DRAINING a 1 until 290000");
+        scenario.at(179_999).tick().is("HELD a 1 until 290000");
+        scenario.at(180_000).tick().is("DRAINING a 1 until 290000");
     }
 
     @Test
     void pausedPoolDoesNotFailBackAndCancelsAFailbackInProgress() {
         givenAHoldsAndABetterOneComes();
-        story.at(44_000);
+        scenario.at(44_000);
         b.checksIn();
         a.holding(1).checksIn();
-        story.at(50_000).tick().is("DRAINING a 1 until 164000");
+        scenario.at(50_000).tick().is("DRAINING a 1 until 164000");
 
-        story.pauses();
+        scenario.pauses();
 
-        story.is("HELD a 1 until 164000");
-        story.at(80_000);
+        scenario.is("HELD a 1 until 164000");
+        scenario.at(80_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
     }
@@ -176,41 +176,41 @@ final class FailbackTest {
     @Test
     void failbackDoesNotRevertAnOperatorsMoveDuringTheHoldDown() {
         givenAHoldsAndABetterOneComes();
-        story.at(49_000);
+        scenario.at(49_000);
         b.checksIn();
-        story.at(HOLD_DOWN);
+        scenario.at(HOLD_DOWN);
         a.holding(1).checksIn().isDraining(1, PoolScenario.VALID, 60_000);
         a.holding(0).checksIn();
         b.checksIn().isPrimary(2);
-        story.at(HOLD_DOWN + 1_000);
-        story.switchesOverTo(a);
+        scenario.at(HOLD_DOWN + 1_000);
+        scenario.switchesOverTo(a);
         b.holding(0).checksIn();
         a.checksIn().isPrimary(3);
 
-        story.at(HOLD_DOWN + 30_000);
+        scenario.at(HOLD_DOWN + 30_000);
         b.checksIn();
         a.holding(3).checksIn().isPrimary(3);
-        story.at(HOLD_DOWN + 60_999).tick();
-        story.is("HELD a 3 until 200000");
-        story.at(HOLD_DOWN + 61_000).tick();
-        story.is("DRAINING a 3 until 200000");
+        scenario.at(HOLD_DOWN + 60_999).tick();
+        scenario.is("HELD a 3 until 200000");
+        scenario.at(HOLD_DOWN + 61_000).tick();
+        scenario.is("DRAINING a 3 until 200000");
     }
 
     @Test
     void equalPriorityNeverFailsBack() {
-        story.set(PoolScenario.failback(0));
+        scenario.set(PoolScenario.failback(0));
         a.checksIn();
         b.checksIn();
-        story.at(30_000);
+        scenario.at(30_000);
         b.checksIn();
         a.holding(1).checksIn().isPrimary(1);
     }
 
     private void givenAHoldsAndABetterOneComes() {
-        story.set(PoolScenario.failback(HOLD_DOWN));
+        scenario.set(PoolScenario.failback(HOLD_DOWN));
         a.checksIn().isPrimary(1);
         b.priority(5).checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
-        story.newChanges();
+        scenario.newChanges();
     }
 
     @Test

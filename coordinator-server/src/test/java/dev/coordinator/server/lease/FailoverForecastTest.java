@@ -13,25 +13,25 @@ final class FailoverForecastTest {
 
     private static final long WALL = 1_700_000_000_000L;
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @Test
     void forecastChangesNothing() {
         a.checksIn().isPrimary(1);
         b.checksIn();
         c.electable(false).checksIn();
-        story.switchesOverTo(b);
+        scenario.switchesOverTo(b);
         a.holding(1).checksIn();
-        story.operates(new Operation.Cordon(c.id(), OptionalLong.of(10_000)));
-        StateSnapshot before = story.machine.snapshot();
+        scenario.operates(new Operation.Cordon(c.id(), OptionalLong.of(10_000)));
+        StateSnapshot before = scenario.machine.snapshot();
 
         assertThat(explain().predictedChanges()).isNotEmpty();
 
-        assertThat(story.machine.snapshot()).isEqualTo(before);
-        assertThat(story.machine.nextDue()).contains(new ClusterTime(10_000));
+        assertThat(scenario.machine.snapshot()).isEqualTo(before);
+        assertThat(scenario.machine.nextDue()).contains(new ClusterTime(10_000));
     }
 
     @Test
@@ -39,7 +39,7 @@ final class FailoverForecastTest {
         a.checksIn().isPrimary(1);
         b.checksIn();
         c.checksIn();
-        story.at(50_000);
+        scenario.at(50_000);
         a.holding(1).checksIn();
         c.priority(-1).checksIn();
 
@@ -51,7 +51,7 @@ final class FailoverForecastTest {
     void overdueInstanceIsAssumedToReturnIfThereIsNoOther() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        story.at(50_000);
+        scenario.at(50_000);
         a.holding(1).checksIn();
 
         assertThat(explain().next()).contains(b.id());
@@ -63,10 +63,10 @@ final class FailoverForecastTest {
         a.checksIn().isPrimary(1);
         b.checksIn();
         c.checksIn();
-        story.at(50_000);
+        scenario.at(50_000);
         a.holding(1).checksIn();
         b.checksIn();
-        story.switchesOverTo(c);
+        scenario.switchesOverTo(c);
 
         assertThat(explain().next()).contains(b.id());
         assertThat(predictions())
@@ -76,33 +76,33 @@ final class FailoverForecastTest {
 
     @Test
     void failbackIsPredictedIfTheHoldDownEndsBeforeThePrimaryIsLost() {
-        story.set(PoolScenario.failback(20_000));
+        scenario.set(PoolScenario.failback(20_000));
         a.checksIn().isPrimary(1);
         b.priority(1).checksIn();
-        story.at(10_000);
+        scenario.at(10_000);
         c.priority(5).checksIn();
 
         assertThat(explain().next()).contains(b.id());
         assertThat(predictions())
                 .containsExactly("10000 DRAINING FAILBACK", "110000 VACATED EXPIRED", "110000 DESIGNATED FAILBACK");
 
-        story.at(20_000).tick();
-        story.at(119_500);
+        scenario.at(20_000).tick();
+        scenario.at(119_500);
         b.checksIn();
         c.checksIn();
-        story.at(120_000).tick().is("DESIGNATED b");
+        scenario.at(120_000).tick().is("DESIGNATED b");
     }
 
     @Test
     void instanceThatWasNotInLineAtItsLastCheckInDoesNotCheckInAtTheDeadline() {
-        TestInstance d = new TestInstance(story, "d", 0xD1);
+        TestInstance d = new TestInstance(scenario, "d", 0xD1);
         a.checksIn().isPrimary(1);
-        story.at(110_000);
+        scenario.at(110_000);
         b.checksIn();
         c.priority(1).checksIn();
         d.priority(1).checksIn();
         b.checksIn();
-        story.at(112_000);
+        scenario.at(112_000);
         c.electable(false).checksIn();
         d.electable(false).checksIn();
 
@@ -114,7 +114,7 @@ final class FailoverForecastTest {
     @Test
     void instanceThatWasAskedToCheckInAtTheDeadlineDoesSo() {
         a.checksIn().isPrimary(1);
-        story.at(110_000);
+        scenario.at(110_000);
         b.checksIn();
 
         assertThat(explain().worstCaseMillis()).hasValue(10_000 + 1_000);
@@ -122,9 +122,9 @@ final class FailoverForecastTest {
 
     @Test
     void instanceThatGetsInLineAfterItsLastCheckInDoesNotCheckInAtTheDeadline() {
-        TestInstance d = new TestInstance(story, "d", 0xD1);
+        TestInstance d = new TestInstance(scenario, "d", 0xD1);
         a.checksIn().isPrimary(1);
-        story.at(80_000);
+        scenario.at(80_000);
         b.priority(1).checksIn();
         c.checksIn();
         d.checksIn();
@@ -137,10 +137,10 @@ final class FailoverForecastTest {
     @Test
     void changedRankingMayChangeWhichInstanceChecksInAtTheDeadline() {
         a.checksIn().isPrimary(1);
-        story.at(80_000);
+        scenario.at(80_000);
         b.priority(1).checksIn();
         c.checksIn();
-        story.at(89_000);
+        scenario.at(89_000);
         c.releasing().checksIn();
         assertThat(explain().worstCaseMillis()).hasValue(31_000 + 33_000);
 
@@ -154,8 +154,8 @@ final class FailoverForecastTest {
     void scheduledSwitchoverThatWillBeTooLateIsPredictedToBeDropped() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        story.operates(new Operation.Schedule(Optional.of(b.id()), WALL + 60_000));
-        story.machine.apply(new EntryTimestamp(new ClusterTime(10_000), WALL + 370_000), List.of(), change -> {});
+        scenario.operates(new Operation.Schedule(Optional.of(b.id()), WALL + 60_000));
+        scenario.machine.apply(new EntryTimestamp(new ClusterTime(10_000), WALL + 370_000), List.of(), change -> {});
 
         assertThat(predictions().get(0)).isEqualTo("50000 SWITCHOVER_DROPPED TOO_LATE");
     }
@@ -166,7 +166,7 @@ final class FailoverForecastTest {
         b.checksIn();
         cordon(b, 500_001);
         for (int i = 0; i < 40; i++) {
-            TestInstance unusable = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
+            TestInstance unusable = new TestInstance(scenario, "unfit-" + i, 0xF000 + i).electable(false);
             unusable.checksIn();
             cordon(unusable, 7_000L * (i + 1));
         }
@@ -177,11 +177,11 @@ final class FailoverForecastTest {
     @Test
     void manyDeadlinesMakeTheForecastLaterAndNeverEarlier() {
         a.checksIn().isPrimary(1);
-        TestInstance last = new TestInstance(story, "z", 0xE1);
+        TestInstance last = new TestInstance(scenario, "z", 0xE1);
         last.checksIn();
         cordon(last, 3_000_000);
         for (int i = 0; i < 300; i++) {
-            TestInstance unusable = new TestInstance(story, "unfit-" + i, 0xF000 + i).electable(false);
+            TestInstance unusable = new TestInstance(scenario, "unfit-" + i, 0xF000 + i).electable(false);
             unusable.checksIn();
             cordon(unusable, 7_000L * (i + 1));
         }
@@ -195,11 +195,11 @@ final class FailoverForecastTest {
     }
 
     private void cordon(TestInstance testInstance, long millis) {
-        story.operates(new Operation.Cordon(testInstance.id(), OptionalLong.of(millis)));
+        scenario.operates(new Operation.Cordon(testInstance.id(), OptionalLong.of(millis)));
     }
 
     private Explanation explain() {
-        return story.machine.explain(PoolScenario.POOL).orElseThrow();
+        return scenario.machine.explain(PoolScenario.POOL).orElseThrow();
     }
 
     private List<String> predictions() {

@@ -16,19 +16,19 @@ final class ForeignClaimTest {
 
     private static final long WALL = 1_800_000_000_000L;
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @Test
     void claimOfAnotherInstancesEndedEpochIsADualClaim() {
         a.checksIn();
-        story.at(PoolScenario.TTL).tick().newChanges();
+        scenario.at(PoolScenario.TTL).tick().newChanges();
 
         b.holding(1).checksIn();
 
-        story.recorded("DUAL_CLAIM NONE ->b 1", "DESIGNATED EXPIRED a>b").is("DESIGNATED b");
+        scenario.recorded("DUAL_CLAIM NONE ->b 1", "DESIGNATED EXPIRED a>b").is("DESIGNATED b");
     }
 
     @Test
@@ -78,10 +78,10 @@ final class ForeignClaimTest {
     @Test
     void epochOfADeletedPoolIsNoDualClaim() {
         a.checksIn().isPrimary(1);
-        story.operates(new Operation.Delete());
+        scenario.operates(new Operation.Delete());
 
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
-        story.at(PoolScenario.TTL);
+        scenario.at(PoolScenario.TTL);
         a.holding(0).checksIn().isPrimary(2);
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
@@ -91,9 +91,9 @@ final class ForeignClaimTest {
     @Test
     void holderOfAnEpochIsKnownAfterItsInstanceIsForgotten() {
         a.checksIn().isPrimary(1);
-        story.set(PoolScenario.timing(30_000, 120_000));
-        story.at(2 * PoolScenario.RETENTION).tick();
-        assertThat(story.machine.instances()).isZero();
+        scenario.set(PoolScenario.timing(30_000, 120_000));
+        scenario.at(2 * PoolScenario.RETENTION).tick();
+        assertThat(scenario.machine.instances()).isZero();
 
         a.holding(1).checksIn();
         assertThat(dualClaims()).isEmpty();
@@ -109,7 +109,7 @@ final class ForeignClaimTest {
             TestInstance next = epoch % 2 == 0 ? b : a;
             TestInstance before = epoch % 2 == 0 ? a : b;
             next.checksIn();
-            story.operates(new Operation.Failover(Optional.of(next.id()), true));
+            scenario.operates(new Operation.Failover(Optional.of(next.id()), true));
             next.checksIn().isPrimary(epoch);
             before.holding(epoch - 1).checksIn();
         }
@@ -128,7 +128,7 @@ final class ForeignClaimTest {
         grantedInAnotherPool(1);
         a.checksIn();
 
-        PoolScenario again = new PoolScenario(LeaseStateMachine.from(story.machine.snapshot()));
+        PoolScenario again = new PoolScenario(LeaseStateMachine.from(scenario.machine.snapshot()));
         again.a.seq(7).holding(1).checksIn();
 
         assertThat(again.newChanges()).extracting(Change::kind).doesNotContain(ChangeKind.DUAL_CLAIM);
@@ -138,7 +138,7 @@ final class ForeignClaimTest {
     void epochThatARecoveryMayHaveLostIsNoDualClaim() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        PoolScenario after = recovered(story, WALL);
+        PoolScenario after = recovered(scenario, WALL);
 
         after.b.seq(7).holding(2).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         after.c.holding(1 + (1L << 40)).checksIn();
@@ -173,7 +173,7 @@ final class ForeignClaimTest {
     }
 
     private void grantedInAnotherPool(long epoch) {
-        story.does(new Command.CheckIn(
+        scenario.does(new Command.CheckIn(
                         new PoolName("other"),
                         c.id(),
                         IncarnationId.BARE,
@@ -189,7 +189,7 @@ final class ForeignClaimTest {
 
     /** Epochs of the dual claims recorded since the last call. */
     private List<Long> dualClaims() {
-        LongStream epochs = story.newChanges().stream()
+        LongStream epochs = scenario.newChanges().stream()
                 .filter(change -> change.kind() == ChangeKind.DUAL_CLAIM)
                 .mapToLong(Change::epoch);
         return epochs.boxed().toList();

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 /** Several runs of one instance: which one is current, and what a new run doesn't inherit. */
 final class IncarnationIdTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance old = story.a;
-    private final TestInstance fresh = story.a.run(0xA2);
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance old = scenario.a;
+    private final TestInstance fresh = scenario.a.run(0xA2);
 
     @Test
     void delayedPacketOfADeadRunNeverReplacesALiveRun() {
@@ -22,31 +22,31 @@ final class IncarnationIdTest {
         fresh.checksIn().nonce();
         fresh.echoing(99).checksIn().nonce();
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
         old.holding(1).checksIn().isPrimary(1);
     }
 
     @Test
     void delayedPacketOfADeadRunNeverReplacesALostRun() {
         old.checksIn();
-        story.at(PoolScenario.TTL).tick().is("VACANT");
+        scenario.at(PoolScenario.TTL).tick().is("VACANT");
 
         fresh.checksIn().nonce();
 
-        story.is("VACANT");
+        scenario.is("VACANT");
     }
 
     @Test
     void newRunThatRepeatsItsNonceReplacesTheOldOneWithoutItsLease() {
         old.checksIn().isPrimary(1);
-        story.at(1_000);
+        scenario.at(1_000);
 
         long nonce = fresh.checksIn().checksInExactlyIn(50).nonce();
         fresh.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
         old.holding(1).checksIn().isSuperseded(RoleReason.REPLACED);
-        story.is("HELD a 1 until 120000").at(120_000);
+        scenario.is("HELD a 1 until 120000").at(120_000);
         fresh.checksIn().isPrimary(2);
     }
 
@@ -55,7 +55,7 @@ final class IncarnationIdTest {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
 
-        story.a.run(0xA3).echoing(nonce).checksIn().nonce();
+        scenario.a.run(0xA3).echoing(nonce).checksIn().nonce();
     }
 
     @Test
@@ -68,30 +68,30 @@ final class IncarnationIdTest {
     @Test
     void newRunThatCertifiesTheHolderDeadIsGrantedANewEpochAtOnce() {
         old.checksIn().isPrimary(1);
-        story.b.checksIn();
-        story.newChanges();
+        scenario.b.checksIn();
+        scenario.newChanges();
 
         fresh.naming(old).checksIn().isPrimary(2);
 
-        story.recorded("SEAT_TAKEN NONE a>a", "VACATED SUPERSEDED a>- 1", "GRANTED SUPERSEDED a>a 2");
+        scenario.recorded("SEAT_TAKEN NONE a>a", "VACATED SUPERSEDED a>- 1", "GRANTED SUPERSEDED a>a 2");
         old.checksIn().isSuperseded(RoleReason.REPLACED);
     }
 
     @Test
     void unelectableNewRunThatCertifiesTheHolderDeadEndsTheGrant() {
         old.checksIn();
-        story.b.checksIn();
+        scenario.b.checksIn();
 
         fresh.naming(old).electable(false).checksIn().isUnelectable();
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
     void newRunThatCertifiesADrainingHolderDeadEndsTheDrain() {
         old.checksIn();
         old.electable(false).checksIn();
-        story.is("DRAINING a 1 until 120000");
+        scenario.is("DRAINING a 1 until 120000");
 
         fresh.naming(old).checksIn().isPrimary(2);
     }
@@ -101,23 +101,23 @@ final class IncarnationIdTest {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
         fresh.echoing(nonce).checksIn();
-        TestInstance third = story.a.run(0xA3);
+        TestInstance third = scenario.a.run(0xA3);
 
         third.naming(fresh).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void allCertifiedPredecessorsAreSupersededEvenUnknownOnes() {
-        TestInstance unknown = story.a.run(0xA9);
+        TestInstance unknown = scenario.a.run(0xA9);
         old.checksIn();
 
         fresh.naming(old, unknown).checksIn().isPrimary(2);
 
         unknown.checksIn().isSuperseded(RoleReason.REPLACED);
         unknown.naming(fresh).checksIn().isSuperseded(RoleReason.REPLACED);
-        story.is("HELD a 2 until 120000");
+        scenario.is("HELD a 2 until 120000");
     }
 
     @Test
@@ -125,9 +125,9 @@ final class IncarnationIdTest {
         old.checksIn();
         fresh.naming(old).checksIn();
 
-        story.at(PoolScenario.RETENTION - 1);
+        scenario.at(PoolScenario.RETENTION - 1);
         old.checksIn().isSuperseded(RoleReason.REPLACED);
-        story.at(PoolScenario.RETENTION);
+        scenario.at(PoolScenario.RETENTION);
         old.checksIn().isPrimary(3);
     }
 
@@ -166,15 +166,15 @@ final class IncarnationIdTest {
 
     @Test
     void designationOfARunDoesNotPassToTheNextRun() {
-        story.b.checksIn();
+        scenario.b.checksIn();
         old.checksIn();
-        story.c.checksIn();
-        story.b.leaves();
-        story.is("DESIGNATED a");
+        scenario.c.checksIn();
+        scenario.b.leaves();
+        scenario.is("DESIGNATED a");
 
         fresh.electable(false).naming(old).checksIn().isUnelectable();
 
-        story.is("DESIGNATED c");
+        scenario.is("DESIGNATED c");
     }
 
     @Test
@@ -182,7 +182,7 @@ final class IncarnationIdTest {
         old.checksIn();
         long first = fresh.checksIn().nonce();
         for (int i = 0; i < IncarnationHistory.MAX_CHALLENGED; i++) {
-            story.a.run(0xB0 + i).checksIn().nonce();
+            scenario.a.run(0xB0 + i).checksIn().nonce();
         }
 
         assertThat(fresh.echoing(first).checksIn().nonce()).isGreaterThan(first);
@@ -195,12 +195,12 @@ final class IncarnationIdTest {
 
         fresh.echoing(nonce).releasing().checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void currentRunCanCertifyPredecessorsDeadToo() {
-        TestInstance dead = story.a.run(0xA9);
+        TestInstance dead = scenario.a.run(0xA9);
         old.checksIn().isPrimary(1);
 
         old.holding(1).naming(dead).checksIn().isPrimary(1);
@@ -218,23 +218,23 @@ final class IncarnationIdTest {
 
     @Test
     void newRunIsRankedByItsOwnReport() {
-        story.b.checksIn();
+        scenario.b.checksIn();
         old.priority(9).checksIn();
-        story.c.checksIn();
-        story.b.leaves();
-        story.is("DESIGNATED a");
+        scenario.c.checksIn();
+        scenario.b.leaves();
+        scenario.is("DESIGNATED a");
 
         fresh.priority(-1).naming(old).checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
 
-        story.is("DESIGNATED c");
+        scenario.is("DESIGNATED c");
     }
 
     @Test
     void delayedProofOfADeadRunDoesNotExcludeTheLaterRun() {
         old.checksIn();
-        TestInstance dead = story.a.run(0xA2);
+        TestInstance dead = scenario.a.run(0xA2);
         long proof = dead.checksIn().answer().nonce();
-        TestInstance later = story.a.run(0xA3);
+        TestInstance later = scenario.a.run(0xA3);
         long nonce = later.checksIn().answer().nonce();
 
         dead.echoing(proof).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
@@ -247,10 +247,10 @@ final class IncarnationIdTest {
     void noncesAndHandlesAreNotReusedAfterASnapshot() {
         old.checksIn();
         long first = fresh.checksIn().answer().nonce();
-        long handle = story.b.checksIn().answer().renewalHandle().number();
-        story.b.leaves();
+        long handle = scenario.b.checksIn().answer().renewalHandle().number();
+        scenario.b.leaves();
 
-        PoolScenario after = new PoolScenario(LeaseStateMachine.from(story.machine.snapshot()));
+        PoolScenario after = new PoolScenario(LeaseStateMachine.from(scenario.machine.snapshot()));
 
         assertThat(after.a.run(0xA3).checksIn().answer().nonce()).isGreaterThan(first);
         ReceivedResponse late =

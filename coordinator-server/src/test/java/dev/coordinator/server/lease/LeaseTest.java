@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 /** Lease: grant, renewal and expiry. */
 final class LeaseTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @Test
     void firstInstanceOfANewPoolIsPrimaryAtOnce() {
-        story.at(500);
+        scenario.at(500);
 
         a.checksIn().isPrimary(1).because(RoleReason.GRANTED).checksInIn(PoolScenario.INTERVAL);
 
-        story.is("HELD a 1 until 120500").recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
+        scenario.is("HELD a 1 until 120500").recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
     }
 
     @Test
@@ -33,28 +33,28 @@ final class LeaseTest {
 
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS).seesInLine("b");
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void checkInOfTheHolderRenewsForATtlFromItsTimestamp() {
         a.checksIn().isPrimary(1);
 
-        story.at(31_234);
+        scenario.at(31_234);
         a.holding(1).checksIn().isPrimary(1).because(RoleReason.RENEWED);
 
-        story.is("HELD a 1 until 151234");
+        scenario.is("HELD a 1 until 151234");
     }
 
     @Test
     void renewalByHandleEqualsAFullCheckIn() {
         a.priority(7).checksIn();
 
-        story.at(30_000);
+        scenario.at(30_000);
         a.holding(1).renews().isPrimary(1).because(RoleReason.RENEWED);
 
-        story.is("HELD a 1 until 150000");
-        assertThat(story.instance(a).attributes().priority()).isEqualTo(7);
+        scenario.is("HELD a 1 until 150000");
+        assertThat(scenario.instance(a).attributes().priority()).isEqualTo(7);
     }
 
     @Test
@@ -70,51 +70,51 @@ final class LeaseTest {
     @Test
     void leaseEndsAtItsDeadlineAndNotAMillisecondBefore() {
         a.checksIn();
-        story.recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
+        scenario.recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
 
-        story.at(119_999).tick().is("HELD a 1 until 120000").recorded();
-        story.at(120_000).tick().is("VACANT").recorded("VACATED EXPIRED a>- 1");
+        scenario.at(119_999).tick().is("HELD a 1 until 120000").recorded();
+        scenario.at(120_000).tick().is("VACANT").recorded("VACATED EXPIRED a>- 1");
     }
 
     @Test
     void holderThatChecksInInTheLastMillisecondKeepsTheLease() {
         a.checksIn();
 
-        story.at(119_999);
+        scenario.at(119_999);
         a.holding(1).checksIn().isPrimary(1);
 
-        story.is("HELD a 1 until 239999");
+        scenario.is("HELD a 1 until 239999");
     }
 
     @Test
     void lateCheckInComesAfterTheCommittedExpiry() {
         a.checksIn();
-        story.at(100_000);
+        scenario.at(100_000);
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
 
-        story.at(120_000);
+        scenario.at(120_000);
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
     void expiriesOfAnEntryComeBeforeItsCheckIns() {
         a.checksIn();
-        story.at(100_000);
+        scenario.at(100_000);
         b.checksIn();
-        story.at(120_000);
+        scenario.at(120_000);
 
-        List<ReceivedResponse> receivedResponse = story.does(a.holding(1).checkIn(), b.checkIn());
+        List<ReceivedResponse> receivedResponse = scenario.does(a.holding(1).checkIn(), b.checkIn());
 
         receivedResponse.get(0).isStandby(RoleReason.EPOCH_ENDED);
         receivedResponse.get(1).isPrimary(2);
-        story.is("HELD b 2 until 240000");
+        scenario.is("HELD b 2 until 240000");
     }
 
     @Test
     void commandsOfAnEntryAreAppliedInOrder() {
-        List<ReceivedResponse> receivedResponse = story.does(b.checkIn(), a.checkIn());
+        List<ReceivedResponse> receivedResponse = scenario.does(b.checkIn(), a.checkIn());
 
         receivedResponse.get(0).isPrimary(1);
         receivedResponse.get(1).isStandby(RoleReason.ANOTHER_HOLDS);
@@ -135,71 +135,71 @@ final class LeaseTest {
                 true);
 
         a.checksIn().isPrimary(1);
-        story.does(elsewhere).isPrimary(2);
-        story.at(120_000);
+        scenario.does(elsewhere).isPrimary(2);
+        scenario.at(120_000);
         a.holding(0).checksIn().isPrimary(3);
     }
 
     @Test
     void timestampBeforeAnEarlierOneCountsAsTheEarlierOne() {
-        story.at(50_000);
+        scenario.at(50_000);
         a.checksIn();
 
-        story.at(10_000);
+        scenario.at(10_000);
         a.holding(1).checksIn().isPrimary(1);
 
-        story.is("HELD a 1 until 170000");
-        assertThat(story.machine.time()).isEqualTo(new ClusterTime(50_000));
+        scenario.is("HELD a 1 until 170000");
+        assertThat(scenario.machine.time()).isEqualTo(new ClusterTime(50_000));
     }
 
     @Test
     void onlyTheResponseToACheckInMakesAPrimary() {
         a.checksIn();
-        story.at(100_000);
+        scenario.at(100_000);
         b.checksIn();
 
-        story.at(120_000).tick().is("DESIGNATED b");
-        story.at(130_000).tick().is("DESIGNATED b");
-        assertThat(story.machine.view(PoolScenario.POOL).orElseThrow().primary())
+        scenario.at(120_000).tick().is("DESIGNATED b");
+        scenario.at(130_000).tick().is("DESIGNATED b");
+        assertThat(scenario.machine.view(PoolScenario.POOL).orElseThrow().primary())
                 .isEmpty();
 
         b.checksIn().isPrimary(2).because(RoleReason.GRANTED);
-        story.is("HELD b 2 until 250000");
+        scenario.is("HELD b 2 until 250000");
     }
 
     @Test
     void grantRecordsHowLongThePoolHadNoPrimary() {
         a.checksIn();
-        story.at(120_000).tick();
+        scenario.at(120_000).tick();
 
-        story.at(150_000);
+        scenario.at(150_000);
         b.checksIn().isPrimary(2);
 
-        assertThat(story.lastChange().vacantForMillis()).isEqualTo(30_000);
-        assertThat(story.lastChange().from()).contains(a.id());
-        assertThat(story.lastChange().cause()).isEqualTo(ChangeCause.EXPIRED);
-        assertThat(story.lastChange().wallMillis()).isEqualTo(1_700_000_150_000L);
+        assertThat(scenario.lastChange().vacantForMillis()).isEqualTo(30_000);
+        assertThat(scenario.lastChange().from()).contains(a.id());
+        assertThat(scenario.lastChange().cause()).isEqualTo(ChangeCause.EXPIRED);
+        assertThat(scenario.lastChange().wallMillis()).isEqualTo(1_700_000_150_000L);
     }
 
     @Test
     void committedGrantCountsAlthoughItsResponseWasLost() {
         a.checksIn();
 
-        story.at(119_999);
+        scenario.at(119_999);
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void recordedHolderThatHoldsNothingIsGrantedANewEpochAtOnce() {
         a.checksIn().isPrimary(1);
-        story.recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
+        scenario.recorded("POOL_CREATED NONE ->-", "GRANTED FIRST ->a 1");
 
-        story.at(1_000);
+        scenario.at(1_000);
         a.holding(0).checksIn().isPrimary(2);
 
-        story.is("HELD a 2 until 121000").recorded("VACATED ANSWER_LOST a>- 1", "GRANTED ANSWER_LOST a>a 2");
+        scenario.is("HELD a 2 until 121000").recorded("VACATED ANSWER_LOST a>- 1", "GRANTED ANSWER_LOST a>a 2");
     }
 
     @Test
@@ -207,7 +207,7 @@ final class LeaseTest {
         a.checksIn();
 
         b.priority(100).checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
-        story.at(30_000);
+        scenario.at(30_000);
         a.holding(1).checksIn().isPrimary(1);
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
     }
@@ -215,44 +215,44 @@ final class LeaseTest {
     @Test
     void staleSequenceIsNeverAppliedAndGetsNoLease() {
         a.seq(5).checksIn().isPrimary(1);
-        story.at(30_000);
+        scenario.at(30_000);
 
         a.seq(5).holding(1).checksIn().isRejected(RejectionReason.STALE_SEQUENCE, "seq");
         a.seq(4).releasing().checksIn().isRejected(RejectionReason.STALE_SEQUENCE, "seq");
         a.seq(5).holding(0).renews().isRejected(RejectionReason.STALE_SEQUENCE, "seq");
         a.seq(5).leaves().isRejected(RejectionReason.STALE_SEQUENCE, "seq");
 
-        story.is("HELD a 1 until 120000");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
     void unknownHandleIsRejectedSoThatTheInstanceSendsAFullCheckIn() {
         a.checksIn();
 
-        story.does(new Command.Renewal(new RenewalHandle(99), 7, ReportedEpoch.UNSPECIFIED))
+        scenario.does(new Command.Renewal(new RenewalHandle(99), 7, ReportedEpoch.UNSPECIFIED))
                 .isRejected(RejectionReason.UNKNOWN_HANDLE, "handle");
-        story.does(new Command.Renewal(RenewalHandle.NONE, 7, ReportedEpoch.UNSPECIFIED))
+        scenario.does(new Command.Renewal(RenewalHandle.NONE, 7, ReportedEpoch.UNSPECIFIED))
                 .isRejected(RejectionReason.UNKNOWN_HANDLE, "handle");
     }
 
     @Test
     void barrierChangesNothing() {
         a.checksIn();
-        StateSnapshot before = story.machine.snapshot();
+        StateSnapshot before = scenario.machine.snapshot();
 
-        assertThat(story.does(new Command.Barrier()).commandResult()).isEqualTo(CommandResult.BARRIER_PASSED);
+        assertThat(scenario.does(new Command.Barrier()).commandResult()).isEqualTo(CommandResult.BARRIER_PASSED);
 
-        assertThat(story.machine.snapshot()).isEqualTo(before);
+        assertThat(scenario.machine.snapshot()).isEqualTo(before);
     }
 
     @Test
     void latestPossibleTimestampDoesNotOverflow() {
         a.checksIn();
-        story.at(EntryTimestamp.LIMIT_MILLIS - 1);
+        scenario.at(EntryTimestamp.LIMIT_MILLIS - 1);
 
         b.checksIn().isPrimary(2);
 
-        story.is("HELD b 2 until " + (EntryTimestamp.LIMIT_MILLIS - 1 + PoolScenario.TTL));
+        scenario.is("HELD b 2 until " + (EntryTimestamp.LIMIT_MILLIS - 1 + PoolScenario.TTL));
         assertThatThrownBy(() -> new EntryTimestamp(new ClusterTime(EntryTimestamp.LIMIT_MILLIS), 0))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 /** Views of a pool and its instances as readers see them. */
 final class PoolViewTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @BeforeEach
     void aHoldsAndTheOthersStandBy() {
@@ -34,31 +34,31 @@ final class PoolViewTest {
         assertCounts(3, 3, 1);
         c.electable(true).checksIn();
         assertCounts(3, 3, 2);
-        story.cordons(b);
+        scenario.cordons(b);
         assertCounts(3, 3, 1);
         b.leaves();
         assertCounts(3, 2, 1);
-        story.at(119_000);
+        scenario.at(119_000);
         a.holding(1).checksIn();
-        story.at(121_000).tick();
+        scenario.at(121_000).tick();
         assertCounts(3, 1, 0);
     }
 
     @Test
     void singleInstanceIsShownAsInTheList() {
-        assertThat(story.machine.instance(PoolScenario.POOL, b.id())).contains(story.instance(b));
-        assertThat(story.machine.instance(PoolScenario.POOL, new InstanceId("unknown")))
+        assertThat(scenario.machine.instance(PoolScenario.POOL, b.id())).contains(scenario.instance(b));
+        assertThat(scenario.machine.instance(PoolScenario.POOL, new InstanceId("unknown")))
                 .isEmpty();
-        assertThat(story.machine.instance(new PoolName("elsewhere"), b.id())).isEmpty();
+        assertThat(scenario.machine.instance(new PoolName("elsewhere"), b.id())).isEmpty();
     }
 
     @Test
     void instanceHasTheRoleThatItsNextResponseWouldContain() {
         assertRoles(Role.PRIMARY, Role.STANDBY, Role.UNELECTABLE);
-        story.cordons(b);
+        scenario.cordons(b);
         assertRoles(Role.PRIMARY, Role.UNELECTABLE, Role.UNELECTABLE);
-        story.uncordons(b);
-        story.switchesOverTo(b);
+        scenario.uncordons(b);
+        scenario.switchesOverTo(b);
         assertRoles(Role.DRAINING, Role.STANDBY, Role.UNELECTABLE);
         a.holding(0).checksIn();
         assertRoles(Role.STANDBY, Role.STANDBY, Role.UNELECTABLE);
@@ -66,35 +66,35 @@ final class PoolViewTest {
 
     @Test
     void lostInstanceIsLiveForZeroTime() {
-        story.at(20_000);
+        scenario.at(20_000);
         b.checksIn();
-        story.at(25_000).tick();
-        assertThat(story.instance(b).liveForMillis()).isEqualTo(25_000);
-        assertThat(story.instance(b).lastCheckInAgoMillis()).isEqualTo(5_000);
-        assertThat(story.instance(b).fresh()).isTrue();
-        story.at(140_000).tick();
-        assertThat(story.instance(b).live()).isFalse();
-        assertThat(story.instance(b).liveForMillis()).isZero();
-        assertThat(story.instance(b).recentLosses()).isEqualTo(1);
+        scenario.at(25_000).tick();
+        assertThat(scenario.instance(b).liveForMillis()).isEqualTo(25_000);
+        assertThat(scenario.instance(b).lastCheckInAgoMillis()).isEqualTo(5_000);
+        assertThat(scenario.instance(b).fresh()).isTrue();
+        scenario.at(140_000).tick();
+        assertThat(scenario.instance(b).live()).isFalse();
+        assertThat(scenario.instance(b).liveForMillis()).isZero();
+        assertThat(scenario.instance(b).recentLosses()).isEqualTo(1);
     }
 
     @Test
     void viewShowsTheRemainingLeaseTimeAndWhenADrainIsCancelled() {
-        story.at(20_000).tick();
-        assertThat(story.view().leaseRemainingMillis()).isEqualTo(100_000);
-        assertThat(story.view().callOffInMillis()).isZero();
-        assertThat(story.view().grantsNothingForMillis()).isZero();
+        scenario.at(20_000).tick();
+        assertThat(scenario.view().leaseRemainingMillis()).isEqualTo(100_000);
+        assertThat(scenario.view().callOffInMillis()).isZero();
+        assertThat(scenario.view().grantsNothingForMillis()).isZero();
 
-        story.switchesOverTo(b);
-        assertThat(story.view().callOffInMillis()).isZero();
-        assertThat(story.view().target()).contains(b.id());
+        scenario.switchesOverTo(b);
+        assertThat(scenario.view().callOffInMillis()).isZero();
+        assertThat(scenario.view().target()).contains(b.id());
         a.holding(1).checksIn();
-        story.at(30_000).tick();
-        assertThat(story.view().callOffInMillis()).isEqualTo(50_000);
+        scenario.at(30_000).tick();
+        assertThat(scenario.view().callOffInMillis()).isEqualTo(50_000);
 
         a.holding(0).checksIn();
-        assertThat(story.view().leaseRemainingMillis()).isZero();
-        assertThat(story.view().primary()).isEmpty();
+        assertThat(scenario.view().leaseRemainingMillis()).isZero();
+        assertThat(scenario.view().primary()).isEmpty();
     }
 
     @Test
@@ -125,9 +125,9 @@ final class PoolViewTest {
     @Test
     void recoveryIsInTheHistoryWithTheGrantThatItEnded() {
         Recovery recovery = new Recovery(1_800_000_000_000L, 0, false, PoolScenario.OPERATOR);
-        story.switchesOverTo(b);
+        scenario.switchesOverTo(b);
         StateSnapshot snapshot =
-                ((Recovery.RecoveryResult.Recovered) recovery.recover(story.machine.snapshot())).snapshot();
+                ((Recovery.RecoveryResult.Recovered) recovery.recover(scenario.machine.snapshot())).snapshot();
 
         List<Change> history =
                 LeaseStateMachine.from(snapshot).history(PoolScenario.POOL).orElseThrow();
@@ -141,27 +141,28 @@ final class PoolViewTest {
 
     @Test
     void poolCountsTheLossesOfAllItsInstancesWithinTheFlapWindow() {
-        assertThat(story.view().recentLosses()).isZero();
-        story.at(125_000).tick();
-        assertThat(story.view().recentLosses()).isEqualTo(3);
-        assertThat(story.view().maxInstanceLosses()).isEqualTo(1);
+        assertThat(scenario.view().recentLosses()).isZero();
+        scenario.at(125_000).tick();
+        assertThat(scenario.view().recentLosses()).isEqualTo(3);
+        assertThat(scenario.view().maxInstanceLosses()).isEqualTo(1);
         b.checksIn();
-        story.at(250_000).tick();
-        assertThat(story.view().recentLosses()).isEqualTo(4);
-        assertThat(story.view().maxInstanceLosses()).isEqualTo(2);
-        story.at(725_000).tick();
-        assertThat(story.view().recentLosses()).isEqualTo(1);
+        scenario.at(250_000).tick();
+        assertThat(scenario.view().recentLosses()).isEqualTo(4);
+        assertThat(scenario.view().maxInstanceLosses()).isEqualTo(2);
+        scenario.at(725_000).tick();
+        assertThat(scenario.view().recentLosses()).isEqualTo(1);
     }
 
     @Test
     void checkInsAreCountedWhateverTheirResult() {
-        assertThat(story.machine.checkIns()).isEqualTo(3);
-        story.at(1_000).tick();
-        story.cordons(b);
-        assertThat(story.machine.checkIns()).isEqualTo(3);
+        assertThat(scenario.machine.checkIns()).isEqualTo(3);
+        scenario.at(1_000).tick();
+        scenario.cordons(b);
+        assertThat(scenario.machine.checkIns()).isEqualTo(3);
         a.checksIn();
-        assertThat(story.machine.checkIns()).isEqualTo(4);
-        assertThat(LeaseStateMachine.from(story.machine.snapshot()).checkIns()).isZero();
+        assertThat(scenario.machine.checkIns()).isEqualTo(4);
+        assertThat(LeaseStateMachine.from(scenario.machine.snapshot()).checkIns())
+                .isZero();
     }
 
     @Test
@@ -189,15 +190,15 @@ final class PoolViewTest {
 
     @Test
     void instancesAreListedInPagesById() {
-        story.c.checksIn();
+        scenario.c.checksIn();
 
-        assertThat(story.machine
+        assertThat(scenario.machine
                         .instances(PoolScenario.POOL, Optional.of(a.id()), 1)
                         .orElseThrow())
                 .extracting(InstanceView::id)
                 .containsExactly(b.id());
-        assertThat(story.machine
-                        .instances(PoolScenario.POOL, Optional.of(story.c.id()), 1)
+        assertThat(scenario.machine
+                        .instances(PoolScenario.POOL, Optional.of(scenario.c.id()), 1)
                         .orElseThrow())
                 .isEmpty();
     }
@@ -221,13 +222,13 @@ final class PoolViewTest {
     }
 
     private void assertCounts(int instances, int live, int successors) {
-        PoolView view = story.view();
+        PoolView view = scenario.view();
         assertThat(List.of(view.instances(), view.live(), view.successors()))
                 .isEqualTo(List.of(instances, live, successors));
     }
 
     private void assertRoles(Role... roles) {
-        assertThat(story.machine
+        assertThat(scenario.machine
                         .instances(PoolScenario.POOL, Optional.empty(), 10)
                         .orElseThrow())
                 .extracting(InstanceView::role)

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
  */
 final class PrimaryChoiceTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance holder = new TestInstance(story, "z", 0xFF);
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance holder = new TestInstance(scenario, "z", 0xFF);
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @Test
     void higherPriorityComesFirst() {
@@ -25,42 +25,42 @@ final class PrimaryChoiceTest {
 
         holder.leaves();
 
-        story.is("DESIGNATED b");
-        assertThat(story.ranking()).containsExactly("b CHOSEN", "a LOWER_PRIORITY", "c LOWER_PRIORITY", "z LEFT");
+        scenario.is("DESIGNATED b");
+        assertThat(scenario.ranking()).containsExactly("b CHOSEN", "a LOWER_PRIORITY", "c LOWER_PRIORITY", "z LEFT");
     }
 
     @Test
     void fewerRecentLossesComeFirst() {
         a.checksIn();
         a.releasing().electable(false).checksIn();
-        story.at(PoolScenario.TTL).tick();
+        scenario.at(PoolScenario.TTL).tick();
         holder.checksIn();
         a.electable(true).checksIn();
-        story.at(PoolScenario.TTL + 1);
+        scenario.at(PoolScenario.TTL + 1);
         b.checksIn();
 
         holder.leaves();
 
-        story.is("DESIGNATED b");
-        assertThat(story.ranking()).containsExactly("b CHOSEN", "a MORE_LOSSES", "z LEFT");
+        scenario.is("DESIGNATED b");
+        assertThat(scenario.ranking()).containsExactly("b CHOSEN", "a MORE_LOSSES", "z LEFT");
     }
 
     @Test
     void lossesCountWithinTheFlapWindowOnly() {
         a.electable(false).checksIn();
-        story.at(PoolScenario.TTL).tick();
+        scenario.at(PoolScenario.TTL).tick();
         a.checksIn();
 
-        story.at(PoolScenario.TTL + 599_999).tick();
-        assertThat(story.instance(a).recentLosses()).isEqualTo(2);
-        story.at(PoolScenario.TTL + 600_000).tick();
-        assertThat(story.instance(a).recentLosses()).isEqualTo(1);
+        scenario.at(PoolScenario.TTL + 599_999).tick();
+        assertThat(scenario.instance(a).recentLosses()).isEqualTo(2);
+        scenario.at(PoolScenario.TTL + 600_000).tick();
+        assertThat(scenario.instance(a).recentLosses()).isEqualTo(1);
     }
 
     @Test
     void lossesNeverKeepAPoolVacant() {
         for (int i = 0; i < 5; i++) {
-            story.at(i * PoolScenario.TTL);
+            scenario.at(i * PoolScenario.TTL);
             a.holding(0).checksIn().isPrimary(i + 1);
         }
     }
@@ -68,15 +68,15 @@ final class PrimaryChoiceTest {
     @Test
     void longestContinuouslyLiveComesFirst() {
         holder.checksIn();
-        story.at(1);
+        scenario.at(1);
         b.checksIn();
-        story.at(2);
+        scenario.at(2);
         a.checksIn();
 
         holder.leaves();
 
-        story.is("DESIGNATED b");
-        assertThat(story.ranking()).containsExactly("b CHOSEN", "a LIVE_SHORTER", "z LEFT");
+        scenario.is("DESIGNATED b");
+        assertThat(scenario.ranking()).containsExactly("b CHOSEN", "a LIVE_SHORTER", "z LEFT");
     }
 
     @Test
@@ -88,25 +88,25 @@ final class PrimaryChoiceTest {
 
         holder.leaves();
 
-        assertThat(story.ranking()).containsExactly("a CHOSEN", "b LATER_ID", "c LATER_ID", "z LEFT");
+        assertThat(scenario.ranking()).containsExactly("a CHOSEN", "b LATER_ID", "c LATER_ID", "z LEFT");
     }
 
     @Test
     void recordNamesLostUnelectableOverdueAndYieldingCandidates() {
         holder.checksIn();
-        new TestInstance(story, "lost", 1).checksIn();
-        story.at(PoolScenario.TTL - 46_000);
+        new TestInstance(scenario, "lost", 1).checksIn();
+        scenario.at(PoolScenario.TTL - 46_000);
         holder.holding(1).checksIn();
-        new TestInstance(story, "stale", 2).checksIn();
-        story.at(PoolScenario.TTL);
+        new TestInstance(scenario, "stale", 2).checksIn();
+        scenario.at(PoolScenario.TTL);
         a.electable(false).checksIn();
         b.releasing().checksIn();
         c.checksIn();
 
         holder.leaves();
 
-        story.is("DESIGNATED c");
-        assertThat(story.ranking())
+        scenario.is("DESIGNATED c");
+        assertThat(scenario.ranking())
                 .containsExactly("c CHOSEN", "stale STALE", "b YIELDED", "a UNELECTABLE", "z LEFT", "lost LOST");
     }
 
@@ -114,12 +114,12 @@ final class PrimaryChoiceTest {
     void recordListsEightCandidatesAtMost() {
         holder.checksIn();
         for (int i = 0; i < 20; i++) {
-            new TestInstance(story, "i" + i, 1).checksIn();
+            new TestInstance(scenario, "i" + i, 1).checksIn();
         }
 
         holder.leaves();
 
-        assertThat(story.ranking()).hasSize(Change.MAX_CANDIDATES).first().isEqualTo("i0 CHOSEN");
+        assertThat(scenario.ranking()).hasSize(Change.MAX_CANDIDATES).first().isEqualTo("i0 CHOSEN");
     }
 
     @Test
@@ -127,32 +127,32 @@ final class PrimaryChoiceTest {
         holder.checksIn();
         a.checksIn();
 
-        story.at(45_000).tick();
-        assertThat(story.instance(a).fresh()).isTrue();
-        story.at(45_001).tick();
-        assertThat(story.instance(a).fresh()).isFalse();
-        assertThat(story.instance(a).live()).isTrue();
+        scenario.at(45_000).tick();
+        assertThat(scenario.instance(a).fresh()).isTrue();
+        scenario.at(45_001).tick();
+        assertThat(scenario.instance(a).fresh()).isFalse();
+        assertThat(scenario.instance(a).live()).isTrue();
     }
 
     @Test
     void instanceIsLiveUntilItHasNotCheckedInForATtl() {
         a.checksIn();
 
-        story.at(PoolScenario.TTL - 1).tick();
-        assertThat(story.instance(a).live()).isTrue();
-        story.at(PoolScenario.TTL).tick();
-        assertThat(story.instance(a).live()).isFalse();
+        scenario.at(PoolScenario.TTL - 1).tick();
+        assertThat(scenario.instance(a).live()).isTrue();
+        scenario.at(PoolScenario.TTL).tick();
+        assertThat(scenario.instance(a).live()).isFalse();
     }
 
     @Test
     void onlyCandidatesThatAreOnTimeAreDesignated() {
         holder.checksIn();
         a.checksIn();
-        story.at(45_001);
+        scenario.at(45_001);
 
         holder.leaves();
 
-        story.is("VACANT");
+        scenario.is("VACANT");
         a.checksIn().isPrimary(2);
     }
 
@@ -161,7 +161,7 @@ final class PrimaryChoiceTest {
         holder.checksIn();
         a.priority(5).checksIn();
         b.checksIn();
-        story.at(45_001);
+        scenario.at(45_001);
         holder.leaves();
 
         b.checksIn().isPrimary(2);
@@ -176,7 +176,7 @@ final class PrimaryChoiceTest {
 
         b.priority(9).checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
 
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
         a.checksIn().isPrimary(2);
     }
 
@@ -184,13 +184,13 @@ final class PrimaryChoiceTest {
     void designatedInstanceThatDoesNotCheckInIsReplaced() {
         holder.checksIn();
         a.checksIn();
-        story.at(20_000);
+        scenario.at(20_000);
         b.checksIn();
         holder.leaves();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(45_000).tick().is("DESIGNATED a").recorded();
-        story.at(45_001).tick().is("DESIGNATED b").recorded("DESIGNATED NO_SHOW a>b");
+        scenario.at(45_000).tick().is("DESIGNATED a").recorded();
+        scenario.at(45_001).tick().is("DESIGNATED b").recorded("DESIGNATED NO_SHOW a>b");
     }
 
     @Test
@@ -198,9 +198,9 @@ final class PrimaryChoiceTest {
         holder.checksIn();
         a.checksIn();
         holder.leaves();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(45_001).tick().is("VACANT").recorded("VACATED NO_SHOW a>-");
+        scenario.at(45_001).tick().is("VACANT").recorded("VACATED NO_SHOW a>-");
         a.checksIn().isPrimary(2);
     }
 
@@ -212,12 +212,12 @@ final class PrimaryChoiceTest {
         c.checksIn();
         holder.leaves();
 
-        story.at(30_000);
+        scenario.at(30_000);
         c.checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
-        story.at(45_001).tick().is("DESIGNATED c").at(60_000);
+        scenario.at(45_001).tick().is("DESIGNATED c").at(60_000);
 
         c.checksIn().isPrimary(2);
-        assertThat(story.lastChange().vacantForMillis()).isEqualTo(60_000);
+        assertThat(scenario.lastChange().vacantForMillis()).isEqualTo(60_000);
     }
 
     @Test
@@ -236,11 +236,11 @@ final class PrimaryChoiceTest {
         a.priority(9).checksIn();
         b.checksIn();
         holder.leaves();
-        story.is("DESIGNATED a").newChanges();
+        scenario.is("DESIGNATED a").newChanges();
 
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("DESIGNATED b").recorded("DUAL_CLAIM NONE ->a 1", "DESIGNATED NO_SHOW a>b");
+        scenario.is("DESIGNATED b").recorded("DUAL_CLAIM NONE ->a 1", "DESIGNATED NO_SHOW a>b");
         b.checksIn().isPrimary(2);
     }
 
@@ -250,36 +250,36 @@ final class PrimaryChoiceTest {
         a.priority(1).checksIn();
         b.checksIn();
         holder.leaves();
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
 
         a.releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
     void repeatedReleaseByTheSoleCandidateRecordsNothing() {
         a.checksIn();
         a.releasing().checksIn();
-        story.is("DESIGNATED a").newChanges();
+        scenario.is("DESIGNATED a").newChanges();
 
         a.releasing().checksIn().isStandby(RoleReason.YIELDED);
         a.releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED a").recorded();
+        scenario.is("DESIGNATED a").recorded();
     }
 
     @Test
     void lateInstanceIsOnTimeAgainWithItsCheckIn() {
         a.checksIn();
         b.checksIn();
-        story.at(50_000);
+        scenario.at(50_000);
         a.leaves();
-        story.is("VACANT");
+        scenario.is("VACANT");
 
         b.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED).checksInExactlyIn(50);
 
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
         b.holding(0).checksIn().isPrimary(2);
     }
 
@@ -287,10 +287,10 @@ final class PrimaryChoiceTest {
     void newRunIsRankedAmongTheCandidatesThatAreOnTime() {
         holder.checksIn();
         a.priority(9).checksIn();
-        story.at(44_000);
+        scenario.at(44_000);
         b.checksIn();
         holder.leaves();
-        story.is("DESIGNATED a").at(45_000);
+        scenario.is("DESIGNATED a").at(45_000);
 
         a.run(0xA2).priority(9).naming(a).checksIn().isPrimary(2);
     }
@@ -299,26 +299,26 @@ final class PrimaryChoiceTest {
     void candidateThatNewSettingsPutBackOnTimeIsDesignatedAtOnce() {
         holder.checksIn();
         a.checksIn();
-        story.at(50_000);
+        scenario.at(50_000);
         holder.leaves();
-        story.is("VACANT");
+        scenario.is("VACANT");
 
-        story.set(PoolScenario.timing(60_000, 180_000));
+        scenario.set(PoolScenario.timing(60_000, 180_000));
 
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
     }
 
     @Test
     void overdueCandidateIsRankedBelowOneOfLowerPriorityThatIsOnTime() {
         holder.checksIn();
         a.priority(1).checksIn();
-        story.at(60_000);
+        scenario.at(60_000);
         holder.holding(1).checksIn();
         b.checksIn();
 
         holder.leaves();
 
-        story.is("DESIGNATED b");
-        assertThat(story.ranking()).containsExactly("b CHOSEN", "a STALE", "z LEFT");
+        scenario.is("DESIGNATED b");
+        assertThat(scenario.ranking()).containsExactly("b CHOSEN", "a STALE", "z LEFT");
     }
 }

@@ -37,8 +37,8 @@ final class RandomWalk {
         }
     }
 
-    boolean chance(int inHundred) {
-        return random.nextInt(100) < inHundred;
+    boolean percent(int probability) {
+        return random.nextInt(100) < probability;
     }
 
     /** Timestamp of the next entry. */
@@ -46,13 +46,13 @@ final class RandomWalk {
         long now = machine.time().millis();
         long step = STEPS[random.nextInt(STEPS.length)];
         Optional<ClusterTime> due = machine.nextDue();
-        if (due.isPresent() && chance(30)) {
+        if (due.isPresent() && percent(30)) {
             step = due.get().millis() - now + random.nextInt(3) - 1;
-        } else if (chance(1)) {
+        } else if (percent(1)) {
             step = 24 * 3_600_000L;
         }
         return new EntryTimestamp(
-                new ClusterTime(Math.max(0, now + step)), random.nextInt(1_000) + (chance(10) ? 500_000 : 0));
+                new ClusterTime(Math.max(0, now + step)), random.nextInt(1_000) + (percent(10) ? 500_000 : 0));
     }
 
     List<Command> commands() {
@@ -74,7 +74,7 @@ final class RandomWalk {
 
     void answered(List<Command> commands, List<CommandResult> commandResults) {
         for (int i = 0; i < commands.size(); i++) {
-            if (commandResults.get(i) instanceof CommandResult.CheckInResult checkInResult && !chance(15)) {
+            if (commandResults.get(i) instanceof CommandResult.CheckInResult checkInResult && !percent(15)) {
                 receive(commands.get(i), checkInResult);
             }
         }
@@ -113,14 +113,14 @@ final class RandomWalk {
                 new SettingsOverrides(
                         maybe(interval),
                         maybe(ttl),
-                        chance(20) ? OptionalLong.of(ttl / 5) : OptionalLong.empty(),
+                        percent(20) ? OptionalLong.of(ttl / 5) : OptionalLong.empty(),
                         maybe(ttl * random.nextLong(1, 5)),
-                        chance(20) ? OptionalLong.of(random.nextLong(0, 600_000)) : OptionalLong.empty(),
-                        chance(30) ? OptionalInt.of(random.nextInt(1, 4)) : OptionalInt.empty(),
-                        chance(30) ? OptionalLong.of(random.nextLong(0, 60_000)) : OptionalLong.empty(),
-                        chance(50) ? OptionalLong.of(random.nextLong(100, 60_000)) : OptionalLong.empty(),
-                        chance(50) ? Optional.of(chance(80)) : Optional.empty(),
-                        chance(70) ? OptionalLong.of(random.nextLong(0, 40_000)) : OptionalLong.empty()),
+                        percent(20) ? OptionalLong.of(random.nextLong(0, 600_000)) : OptionalLong.empty(),
+                        percent(30) ? OptionalInt.of(random.nextInt(1, 4)) : OptionalInt.empty(),
+                        percent(30) ? OptionalLong.of(random.nextLong(0, 60_000)) : OptionalLong.empty(),
+                        percent(50) ? OptionalLong.of(random.nextLong(100, 60_000)) : OptionalLong.empty(),
+                        percent(50) ? Optional.of(percent(80)) : Optional.empty(),
+                        percent(70) ? OptionalLong.of(random.nextLong(0, 40_000)) : OptionalLong.empty()),
                 Requester.NONE);
     }
 
@@ -140,11 +140,11 @@ final class RandomWalk {
             case 3 -> new Operation.Uncordon(anyInstance());
             case 4 -> new Operation.CallOff();
             case 5 ->
-                new Operation.Failover(maybeAnInstance(), chance(30), chance(30) ? anyEpoch() : OptionalLong.empty());
-            case 6, 7 -> new Operation.Evict(anyInstance(), chance(30) ? anyRun() : Optional.empty());
+                new Operation.Failover(maybeAnInstance(), percent(30), percent(30) ? anyEpoch() : OptionalLong.empty());
+            case 6, 7 -> new Operation.Evict(anyInstance(), percent(30) ? anyRun() : Optional.empty());
             case 8, 9 -> new Operation.Schedule(maybeAnInstance(), random.nextLong(0, 200_000));
-            case 10 -> chance(50) ? new Operation.Unschedule() : new Operation.Schedule(Optional.empty(), 1L << 40);
-            case 11 -> chance(30) ? new Operation.Delete() : new Operation.Resume();
+            case 10 -> percent(50) ? new Operation.Unschedule() : new Operation.Schedule(Optional.empty(), 1L << 40);
+            case 11 -> percent(30) ? new Operation.Delete() : new Operation.Resume();
             default -> new Operation.Switchover(maybeAnInstance());
         };
     }
@@ -154,7 +154,7 @@ final class RandomWalk {
     }
 
     private OptionalLong maybeDuration() {
-        return chance(70) ? OptionalLong.of(chance(5) ? 0 : random.nextLong(1, 100_000)) : OptionalLong.empty();
+        return percent(70) ? OptionalLong.of(percent(5) ? 0 : random.nextLong(1, 100_000)) : OptionalLong.empty();
     }
 
     private InstanceId anyInstance() {
@@ -162,20 +162,20 @@ final class RandomWalk {
     }
 
     private Optional<InstanceId> maybeAnInstance() {
-        return chance(50) ? Optional.of(anyInstance()) : Optional.empty();
+        return percent(50) ? Optional.of(anyInstance()) : Optional.empty();
     }
 
     /** Recovery that an operator runs after the cluster was restored from this snapshot. */
     Recovery recovery(StateSnapshot stored) {
-        return new Recovery(stored.newestWallMillis() + random.nextInt(3), 0, chance(50), OPERATOR);
+        return new Recovery(stored.newestWallMillis() + random.nextInt(3), 0, percent(50), OPERATOR);
     }
 
     private OptionalLong maybe(long value) {
-        return chance(80) ? OptionalLong.of(value) : OptionalLong.empty();
+        return percent(80) ? OptionalLong.of(value) : OptionalLong.empty();
     }
 
     private PoolName pool() {
-        return chance(80) ? POOL : OTHER;
+        return percent(80) ? POOL : OTHER;
     }
 
     /** Process that restarts, loses its state, repeats requests and reports foreign epochs, but is mostly honest. */
@@ -205,26 +205,26 @@ final class RandomWalk {
         }
 
         Command nextRequest() {
-            if (chance(5)) {
+            if (percent(5)) {
                 restarts();
             }
-            seq += bare ? 0 : chance(90) || seq == 0 ? 1 : 0;
-            if (!renewalHandle.isNone() && chance(40)) {
+            seq += bare ? 0 : percent(90) || seq == 0 ? 1 : 0;
+            if (!renewalHandle.isNone() && percent(40)) {
                 return new Command.Renewal(
-                        chance(95) ? renewalHandle : new RenewalHandle(random.nextInt(20)), seq, holding());
+                        percent(95) ? renewalHandle : new RenewalHandle(random.nextInt(20)), seq, holding());
             }
-            if (chance(6)) {
+            if (percent(6)) {
                 return new Command.Leave(pool, id, run, seq);
             }
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
-                    .withElectable(!chance(12), "")
+                    .withElectable(!percent(12), "")
                     .withPriority(id.value().equals("b") ? 1 : 0);
             return new Command.CheckIn(
-                    pool, id, run, named(), nonce, seq, instanceAttributes, holding(), chance(7), !chance(10));
+                    pool, id, run, named(), nonce, seq, instanceAttributes, holding(), percent(7), !percent(10));
         }
 
         private List<IncarnationId> named() {
-            return chance(20) ? earlier.subList(Math.max(0, earlier.size() - 3), earlier.size()) : List.of();
+            return percent(20) ? earlier.subList(Math.max(0, earlier.size() - 3), earlier.size()) : List.of();
         }
 
         private ReportedEpoch holding() {

@@ -50,21 +50,21 @@ final class RandomWalkTest {
         void walk() {
             try {
                 for (int i = 0; i < ENTRIES; i++) {
-                    if (randomWalk.chance(1)) {
+                    if (randomWalk.percent(1)) {
                         recover();
                     }
                     step(randomWalk.next(machine), randomWalk.commands());
                 }
                 survive();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("seed " + seed + "\n" + story() + e, e);
+                throw new AssertionError("seed " + seed + "\n" + scenario() + e, e);
             }
         }
 
         private void step(EntryTimestamp entryTimestamp, List<Command> commands) {
             StateSnapshot before = snapshot;
             snapshots.step(machine, before);
-            if (randomWalk.chance(10)) {
+            if (randomWalk.percent(10)) {
                 twin = Optional.of(LeaseStateMachine.from(before));
             }
             walkSteps.add(new WalkStep(before, entryTimestamp, commands, List.of(), List.of(), machine, before));
@@ -141,15 +141,15 @@ final class RandomWalkTest {
             assertThat(other.snapshot()).isEqualTo(walkStep.after());
         }
 
-        private String story() {
-            StringBuilder story = new StringBuilder();
+        private String scenario() {
+            StringBuilder scenario = new StringBuilder();
             for (WalkStep walkStep : walkSteps) {
-                story.append("at ").append(walkStep.entryTimestamp().time()).append('\n');
+                scenario.append("at ").append(walkStep.entryTimestamp().time()).append('\n');
                 for (int i = 0; i < walkStep.commands().size(); i++) {
-                    story.append("  ")
+                    scenario.append("  ")
                             .append(LogDescription.line(walkStep.commands().get(i)))
                             .append("\n    -> ");
-                    story.append(
+                    scenario.append(
                                     i < walkStep.commandResults().size()
                                             ? LogDescription.line(
                                                     walkStep.commandResults().get(i))
@@ -157,11 +157,11 @@ final class RandomWalkTest {
                             .append('\n');
                 }
                 walkStep.changes()
-                        .forEach(change -> story.append("  ! ")
+                        .forEach(change -> scenario.append("  ! ")
                                 .append(LogDescription.line(change))
                                 .append('\n'));
             }
-            return story.toString();
+            return scenario.toString();
         }
     }
 }

@@ -87,8 +87,8 @@ public final class RecoveryComparison {
                 .isEqualTo(micros > stored.lastEpoch() ? micros : stored.lastEpoch() + (1L << 40));
         List<PossiblyGrantedEpochs> lost = new ArrayList<>(stored.possiblyGrantedEpochs());
         if (recovered.lastEpoch() > stored.lastEpoch()) {
-            long most = stored.lastEpoch() + (1L << 40);
-            lost.add(new PossiblyGrantedEpochs(stored.lastEpoch(), Math.min(recovered.lastEpoch(), most)));
+            long max = stored.lastEpoch() + (1L << 40);
+            lost.add(new PossiblyGrantedEpochs(stored.lastEpoch(), Math.min(recovered.lastEpoch(), max)));
         }
         assertThat(recovered.possiblyGrantedEpochs()).isEqualTo(lost);
         assertThat(recovered.lastHandle()).isEqualTo(Math.max(stored.lastHandle(), micros));
@@ -127,7 +127,7 @@ public final class RecoveryComparison {
 
     private static void hasEndedIfEvicted(InstanceSnapshot before, InstanceSnapshot after) {
         boolean evicted = before.eviction()
-                .filter(word -> word.incarnation().equals(before.incarnation()))
+                .filter(eviction -> eviction.incarnation().equals(before.incarnation()))
                 .isPresent();
         assertThat(after.renewalHandle()).isEqualTo(RenewalHandle.NONE);
         assertThat(after.liveness()).isEqualTo(evicted ? Liveness.LEFT : before.liveness());

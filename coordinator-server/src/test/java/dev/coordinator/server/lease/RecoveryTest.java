@@ -248,10 +248,10 @@ final class RecoveryTest {
 
     @Test
     void comparisonFindsWhatARecoveryLoses() {
-        PoolScenario story = held();
-        story.a.run(0xA2).checksIn();
-        story.operates(new Operation.Pause(OptionalLong.of(90_000)));
-        StateSnapshot stored = story.machine.snapshot();
+        PoolScenario scenario = held();
+        scenario.a.run(0xA2).checksIn();
+        scenario.operates(new Operation.Pause(OptionalLong.of(90_000)));
+        StateSnapshot stored = scenario.machine.snapshot();
         PoolSnapshot pool = stored.pools().get(0);
         StateSnapshot paused = snapshot(new Recovery(WALL, 0, false, OPERATOR).recover(stored));
         PoolSnapshot kept = paused.pools().get(0);
@@ -317,11 +317,11 @@ final class RecoveryTest {
     }
 
     private static PoolScenario held() {
-        PoolScenario story = new PoolScenario();
-        story.a.checksIn().isPrimary(1);
-        story.at(30_000);
-        story.a.holding(1).checksIn().isPrimary(1);
-        return story;
+        PoolScenario scenario = new PoolScenario();
+        scenario.a.checksIn().isPrimary(1);
+        scenario.at(30_000);
+        scenario.a.holding(1).checksIn().isPrimary(1);
+        return scenario;
     }
 
     private static StateSnapshot snapshot(Recovery.RecoveryResult outcome) {

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 /** Release, leave and unelectable: how the holder gives its lease up. */
 final class ReleaseTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @Test
     void releaseEndsTheGrantAtOnceAndIsNeverAnsweredPrimary() {
@@ -20,7 +20,7 @@ final class ReleaseTest {
 
         a.holding(1).releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED b").recorded("VACATED RELEASED a>- 1", "DESIGNATED RELEASED a>b");
+        scenario.is("DESIGNATED b").recorded("VACATED RELEASED a>- 1", "DESIGNATED RELEASED a>b");
         b.checksIn().isPrimary(2);
     }
 
@@ -30,7 +30,7 @@ final class ReleaseTest {
         a.releasing().checksIn().isStandby(RoleReason.YIELDED);
         a.holding(0).checksIn().isPrimary(2);
         a.holding(0).releasing().checksIn().isStandby(RoleReason.YIELDED);
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
     }
 
     @Test
@@ -40,7 +40,7 @@ final class ReleaseTest {
 
         a.holding(1).releasing().checksIn();
 
-        story.is("HELD a 2 until 120000");
+        scenario.is("HELD a 2 until 120000");
     }
 
     @Test
@@ -49,7 +49,7 @@ final class ReleaseTest {
 
         b.releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("HELD a 1 until 120000").recorded();
+        scenario.is("HELD a 1 until 120000").recorded();
     }
 
     @Test
@@ -57,27 +57,27 @@ final class ReleaseTest {
         givenAHoldsAndBStandsBy();
         a.releasing().checksIn();
         b.checksIn().isPrimary(2);
-        story.at(10_000);
+        scenario.at(10_000);
         a.checksIn();
 
         b.priority(9).releasing().checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED a");
-        assertThat(story.ranking()).containsExactly("a CHOSEN", "b YIELDED");
+        scenario.is("DESIGNATED a");
+        assertThat(scenario.ranking()).containsExactly("a CHOSEN", "b YIELDED");
     }
 
     @Test
     void instanceThatYieldedRanksLastForOneInterval() {
         givenAHoldsAndBStandsBy();
         a.priority(9).releasing().checksIn();
-        story.c.checksIn();
+        scenario.c.checksIn();
         b.checksIn().isPrimary(2);
 
-        story.at(29_999);
+        scenario.at(29_999);
         a.checksIn();
-        story.c.checksIn();
+        scenario.c.checksIn();
         b.checksIn().seesInLine("c", "a");
-        story.at(30_000);
+        scenario.at(30_000);
         b.checksIn().seesInLine("a", "c");
     }
 
@@ -86,7 +86,7 @@ final class ReleaseTest {
         a.checksIn();
         a.releasing().checksIn().isStandby(RoleReason.YIELDED).checksInExactlyIn(50);
 
-        story.is("DESIGNATED a").at(50);
+        scenario.is("DESIGNATED a").at(50);
         a.holding(0).checksIn().isPrimary(2);
     }
 
@@ -96,9 +96,9 @@ final class ReleaseTest {
 
         a.leaves().hasLeft(Optional.of(1L));
 
-        story.is("DESIGNATED b").recorded("VACATED LEFT a>- 1", "DESIGNATED LEFT a>b");
-        assertThat(story.instance(a).left()).isTrue();
-        assertThat(story.instance(a).seq()).isEqualTo(2);
+        scenario.is("DESIGNATED b").recorded("VACATED LEFT a>- 1", "DESIGNATED LEFT a>b");
+        assertThat(scenario.instance(a).left()).isTrue();
+        assertThat(scenario.instance(a).seq()).isEqualTo(2);
     }
 
     @Test
@@ -109,7 +109,7 @@ final class ReleaseTest {
         a.checksIn().isSuperseded(RoleReason.LEFT);
         a.renews().isRejected(RejectionReason.UNKNOWN_HANDLE);
         a.leaves().hasLeft(Optional.empty());
-        story.at(PoolScenario.RETENTION - 1);
+        scenario.at(PoolScenario.RETENTION - 1);
         a.checksIn().isSuperseded(RoleReason.LEFT);
     }
 
@@ -119,19 +119,19 @@ final class ReleaseTest {
 
         b.leaves().hasLeft(Optional.empty());
 
-        story.is("HELD a 1 until 120000").recorded();
+        scenario.is("HELD a 1 until 120000").recorded();
     }
 
     @Test
     void designatedInstanceThatLeavesIsReplaced() {
         givenAHoldsAndBStandsBy();
-        story.c.checksIn();
+        scenario.c.checksIn();
         a.leaves();
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
 
         b.leaves().hasLeft(Optional.empty());
 
-        story.is("DESIGNATED c");
+        scenario.is("DESIGNATED c");
     }
 
     @Test
@@ -147,10 +147,10 @@ final class ReleaseTest {
     void unelectablePrimaryDrainsWithoutRenewal() {
         givenAHoldsAndBStandsBy();
 
-        story.at(30_000);
+        scenario.at(30_000);
         a.electable(false).holding(1).checksIn().isDraining(1, 78_000, 90_000).checksInExactlyIn(1_000);
-        story.is("DRAINING a 1 until 120000").recorded("DRAINING UNELECTABLE a>- 1");
-        story.at(33_000);
+        scenario.is("DRAINING a 1 until 120000").recorded("DRAINING UNELECTABLE a>- 1");
+        scenario.at(33_000);
         a.holding(1).checksIn().isDraining(1, 75_000, 87_000);
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
     }
@@ -168,11 +168,11 @@ final class ReleaseTest {
         givenAHoldsAndBStandsBy();
         a.electable(false).holding(1).checksIn();
 
-        story.at(107_999);
+        scenario.at(107_999);
         a.holding(1).checksIn().isDraining(1, 1, 12_001);
-        story.at(108_000);
+        scenario.at(108_000);
         a.holding(1).checksIn().isDraining(1, 0, 12_000);
-        story.at(119_999);
+        scenario.at(119_999);
         a.holding(1).checksIn().isDraining(1, 0, 1);
     }
 
@@ -180,11 +180,11 @@ final class ReleaseTest {
     void drainEndsWhenThePrimaryHoldsNothingAndItIsNotAnsweredPrimary() {
         givenAHoldsAndBStandsBy();
         a.electable(false).holding(1).checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
         a.holding(0).checksIn().isUnelectable();
 
-        story.is("DESIGNATED b").recorded("VACATED UNELECTABLE a>- 1", "DESIGNATED UNELECTABLE a>b");
+        scenario.is("DESIGNATED b").recorded("VACATED UNELECTABLE a>- 1", "DESIGNATED UNELECTABLE a>b");
     }
 
     @Test
@@ -194,7 +194,7 @@ final class ReleaseTest {
 
         a.electable(true).holding(0).checksIn().isStandby(RoleReason.YIELDED);
 
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
     }
 
     @Test
@@ -202,35 +202,35 @@ final class ReleaseTest {
         a.checksIn();
         a.electable(false).checksIn();
         a.holding(1).releasing().checksIn().isUnelectable();
-        story.is("VACANT");
+        scenario.is("VACANT");
 
         b.checksIn().isPrimary(2);
         b.electable(false).checksIn();
         b.leaves().hasLeft(Optional.of(2L));
-        story.is("VACANT");
+        scenario.is("VACANT");
     }
 
     @Test
     void drainEndsAtTheDeadlineAndNotBefore() {
         givenAHoldsAndBStandsBy();
         a.electable(false).checksIn();
-        story.at(90_000);
+        scenario.at(90_000);
         b.checksIn();
 
-        story.at(119_999).tick().is("DRAINING a 1 until 120000");
-        story.at(120_000).tick().is("DESIGNATED b");
+        scenario.at(119_999).tick().is("DRAINING a 1 until 120000");
+        scenario.at(120_000).tick().is("DESIGNATED b");
     }
 
     @Test
     void primaryThatIsElectableAgainCancelsTheDrainAndStays() {
         givenAHoldsAndBStandsBy();
         a.electable(false).checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(10_000);
+        scenario.at(10_000);
         a.electable(true).holding(1).checksIn().isPrimary(1).because(RoleReason.RENEWED);
 
-        story.is("HELD a 1 until 130000").recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
+        scenario.is("HELD a 1 until 130000").recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
     }
 
     @Test
@@ -239,47 +239,47 @@ final class ReleaseTest {
 
         a.electable(false).holding(0).checksIn().isUnelectable();
 
-        story.is("DESIGNATED b").recorded("VACATED UNELECTABLE a>- 1", "DESIGNATED UNELECTABLE a>b");
+        scenario.is("DESIGNATED b").recorded("VACATED UNELECTABLE a>- 1", "DESIGNATED UNELECTABLE a>b");
     }
 
     @Test
     void unelectableInstanceIsNeverChosen() {
         a.electable(false).checksIn().isUnelectable();
-        story.is("VACANT");
+        scenario.is("VACANT");
         b.checksIn().isPrimary(1);
         b.releasing().checksIn();
-        story.is("DESIGNATED b");
+        scenario.is("DESIGNATED b");
     }
 
     @Test
     void designatedInstanceThatBecomesUnelectableIsReplaced() {
         givenAHoldsAndBStandsBy();
-        story.c.checksIn();
+        scenario.c.checksIn();
         a.leaves();
-        story.is("DESIGNATED b").newChanges();
+        scenario.is("DESIGNATED b").newChanges();
 
         b.electable(false).checksIn().isUnelectable();
 
-        story.is("DESIGNATED c").recorded("DESIGNATED UNELECTABLE b>c");
+        scenario.is("DESIGNATED c").recorded("DESIGNATED UNELECTABLE b>c");
     }
 
     @Test
     void repeatedLeaveChangesNothing() {
         a.checksIn();
         a.leaves();
-        StateSnapshot left = story.machine.snapshot();
+        StateSnapshot left = scenario.machine.snapshot();
 
         a.leaves().hasLeft(Optional.empty());
 
-        assertThat(story.machine.snapshot()).isEqualTo(left);
-        story.at(PoolScenario.RETENTION - 1);
+        assertThat(scenario.machine.snapshot()).isEqualTo(left);
+        scenario.at(PoolScenario.RETENTION - 1);
         a.leaves().hasLeft(Optional.empty());
-        story.at(PoolScenario.RETENTION).tick().is("NO POOL");
+        scenario.at(PoolScenario.RETENTION).tick().is("NO POOL");
     }
 
     private void givenAHoldsAndBStandsBy() {
         a.checksIn().isPrimary(1);
         b.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
-        story.newChanges();
+        scenario.newChanges();
     }
 }

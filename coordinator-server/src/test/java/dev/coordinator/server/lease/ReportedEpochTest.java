@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Test;
 /** False reports of {@code holding_epoch}. */
 final class ReportedEpochTest {
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @Test
     void instanceThatReportsAnEndedEpochIsAskedToStop() {
@@ -23,7 +23,7 @@ final class ReportedEpochTest {
     @Test
     void reportOfAnEndedEpochIsNeverAnsweredPrimaryEvenIfThereIsNoOtherInstance() {
         a.checksIn();
-        story.at(PoolScenario.TTL);
+        scenario.at(PoolScenario.TTL);
 
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         a.holding(0).checksIn().isPrimary(2);
@@ -32,25 +32,25 @@ final class ReportedEpochTest {
     @Test
     void epochAboveEveryGrantedOneIsNeverAdoptedAndIsRecordedOnceAsADualClaim() {
         a.checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
         b.holding(77).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         b.holding(77).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.recorded("DUAL_CLAIM NONE a>b 77").is("HELD a 1 until 120000");
+        scenario.recorded("DUAL_CLAIM NONE a>b 77").is("HELD a 1 until 120000");
         b.holding(Long.MAX_VALUE).checksIn();
-        story.recorded("DUAL_CLAIM NONE a>b " + Long.MAX_VALUE);
+        scenario.recorded("DUAL_CLAIM NONE a>b " + Long.MAX_VALUE);
     }
 
     @Test
     void epochOfAnotherInstanceIsRecordedOnceAsADualClaim() {
         a.checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
         b.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         b.holding(1).renews().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.recorded("DUAL_CLAIM NONE a>b 1").is("HELD a 1 until 120000");
+        scenario.recorded("DUAL_CLAIM NONE a>b 1").is("HELD a 1 until 120000");
     }
 
     @Test
@@ -66,23 +66,23 @@ final class ReportedEpochTest {
         a.checksIn();
         a.holding(0).checksIn().isPrimary(2);
 
-        story.at(30_000);
+        scenario.at(30_000);
         a.holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
         a.holding(1).renews().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("HELD a 2 until 120000");
+        scenario.is("HELD a 2 until 120000");
         a.holding(0).checksIn().isPrimary(3);
     }
 
     @Test
     void primaryThatReportsAnEpochAboveEveryGrantedOneIsNotRenewed() {
         a.checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(30_000);
+        scenario.at(30_000);
         a.holding(77).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("HELD a 1 until 120000").recorded("DUAL_CLAIM NONE a>a 77");
+        scenario.is("HELD a 1 until 120000").recorded("DUAL_CLAIM NONE a>a 77");
     }
 
     @Test
@@ -91,10 +91,10 @@ final class ReportedEpochTest {
         a.holding(0).checksIn().isPrimary(2);
         a.electable(false).checksIn();
 
-        story.at(30_000);
+        scenario.at(30_000);
         a.electable(true).holding(1).checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("DRAINING a 2 until 120000");
+        scenario.is("DRAINING a 2 until 120000");
     }
 
     @Test
@@ -103,9 +103,9 @@ final class ReportedEpochTest {
         bare.checksIn();
         bare.holding(0).checksIn().isPrimary(2);
 
-        story.at(30_000);
+        scenario.at(30_000);
         bare.holding(1).releasing().checksIn().isStandby(RoleReason.EPOCH_ENDED);
 
-        story.is("HELD a 2 until 120000");
+        scenario.is("HELD a 2 until 120000");
     }
 }

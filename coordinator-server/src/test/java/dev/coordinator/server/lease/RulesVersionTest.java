@@ -26,13 +26,13 @@ final class RulesVersionTest {
 
     @Test
     void versionOnlyRises() {
-        PoolScenario story = by(RulesVersion.V1);
+        PoolScenario scenario = by(RulesVersion.V1);
 
-        story.does(NEWEST);
-        assertThat(story.machine.rules()).isEqualTo(RulesVersion.V2);
+        scenario.does(NEWEST);
+        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.V2);
 
-        story.does(new Command.RaiseRules(RulesVersion.V1));
-        assertThat(story.machine.rules()).isEqualTo(RulesVersion.V2);
+        scenario.does(new Command.RaiseRules(RulesVersion.V1));
+        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.V2);
     }
 
     @Test
@@ -57,9 +57,9 @@ final class RulesVersionTest {
     @ParameterizedTest
     @EnumSource
     void snapshotAndRecoveryKeepTheVersion(RulesVersion version) throws IOException {
-        PoolScenario story = by(version);
-        story.at(1).a.checksIn();
-        StateSnapshot snapshot = story.machine.snapshot();
+        PoolScenario scenario = by(version);
+        scenario.at(1).a.checksIn();
+        StateSnapshot snapshot = scenario.machine.snapshot();
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SnapshotCodec.write(snapshot, out);
@@ -79,65 +79,65 @@ final class RulesVersionTest {
     @ParameterizedTest
     @EnumSource
     void newRunInterruptsTheHoldDownFromVersion2(RulesVersion version) {
-        PoolScenario story = by(version);
-        story.set(PoolScenario.failback(50_000));
-        story.a.checksIn().isPrimary(1);
-        TestInstance b = story.b.priority(5);
+        PoolScenario scenario = by(version);
+        scenario.set(PoolScenario.failback(50_000));
+        scenario.a.checksIn().isPrimary(1);
+        TestInstance b = scenario.b.priority(5);
         b.checksIn();
         for (int run = 1; run <= 3; run++) {
-            story.at(run * 15_000L);
+            scenario.at(run * 15_000L);
             TestInstance next = b.run(0xB1 + run).priority(5);
             next.naming(b).checksIn();
             b = next;
-            story.a.holding(1).checksIn();
+            scenario.a.holding(1).checksIn();
         }
 
-        story.at(50_000).tick();
-        assertThat(story.leaseState()).startsWith(version == RulesVersion.V1 ? "DRAINING a" : "HELD a");
-        assertThat(story.instance(b).liveForMillis()).isEqualTo(version == RulesVersion.V1 ? 50_000 : 5_000);
+        scenario.at(50_000).tick();
+        assertThat(scenario.leaseState()).startsWith(version == RulesVersion.V1 ? "DRAINING a" : "HELD a");
+        assertThat(scenario.instance(b).liveForMillis()).isEqualTo(version == RulesVersion.V1 ? 50_000 : 5_000);
 
-        story.at(75_000);
+        scenario.at(75_000);
         b.checksIn();
-        story.a.holding(1).checksIn();
-        story.at(95_000).tick();
-        assertThat(story.leaseState()).startsWith("DRAINING a");
+        scenario.a.holding(1).checksIn();
+        scenario.at(95_000).tick();
+        assertThat(scenario.leaseState()).startsWith("DRAINING a");
     }
 
     @ParameterizedTest
     @EnumSource
     void lateCheckInOfAReplacedRunIsNoDuplicateFromVersion2(RulesVersion version) {
-        PoolScenario story = by(version);
-        TestInstance old = story.a;
+        PoolScenario scenario = by(version);
+        TestInstance old = scenario.a;
         old.checksIn();
         Command late = old.checkIn();
         old.checksIn();
         old.run(0xA2).naming(old).checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.does(late);
-        assertThat(story.newChanges()).hasSize(version == RulesVersion.V1 ? 1 : 0);
-        assertThat(story.instance(old).duplicateId().isPresent()).isEqualTo(version == RulesVersion.V1);
+        scenario.does(late);
+        assertThat(scenario.newChanges()).hasSize(version == RulesVersion.V1 ? 1 : 0);
+        assertThat(scenario.instance(old).duplicateId().isPresent()).isEqualTo(version == RulesVersion.V1);
     }
 
     @Test
     void replacedRunThatIsAliveIsFoundEvenAfterALateCheckIn() {
-        PoolScenario story = new PoolScenario();
-        TestInstance old = story.a;
+        PoolScenario scenario = new PoolScenario();
+        TestInstance old = scenario.a;
         Command late = old.checkIn();
         old.checksIn();
         old.run(0xA2).naming(old).checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.does(late);
+        scenario.does(late);
         old.checksIn().isSuperseded(RoleReason.REPLACED);
 
-        story.recorded("DUPLICATE_ID NONE a>a");
+        scenario.recorded("DUPLICATE_ID NONE a>a");
     }
 
     @Test
     void lateCheckInsOfTheLatestSixteenRunsAreRecognized() {
-        PoolScenario story = new PoolScenario();
-        TestInstance first = story.a;
+        PoolScenario scenario = new PoolScenario();
+        TestInstance first = scenario.a;
         first.checksIn();
         TestInstance last = first;
         for (int run = 1; run <= IncarnationHistory.MAX_REPLACED; run++) {
@@ -145,32 +145,32 @@ final class RulesVersionTest {
             next.naming(last).checksIn();
             last = next;
         }
-        story.newChanges();
+        scenario.newChanges();
 
         first.seq(1).checksIn().isSuperseded(RoleReason.REPLACED);
-        assertThat(story.newChanges()).isEmpty();
+        assertThat(scenario.newChanges()).isEmpty();
 
         first.run(0xFF).naming(last).checksIn();
-        story.newChanges();
+        scenario.newChanges();
         first.seq(1).checksIn().isSuperseded(RoleReason.REPLACED);
-        story.recorded("DUPLICATE_ID NONE a>a");
+        scenario.recorded("DUPLICATE_ID NONE a>a");
     }
 
     /** The lease has just ended, but the application has had no primary since its last check-in. */
     @ParameterizedTest
     @EnumSource
     void historyRecordsTheSilenceOfThePreviousPrimaryFromVersion2(RulesVersion version) {
-        PoolScenario story = by(version);
-        story.at(1_000).a.checksIn().isPrimary(1);
-        story.at(31_000).a.holding(1).checksIn();
-        story.at(120_000).b.checksIn();
-        story.newChanges();
+        PoolScenario scenario = by(version);
+        scenario.at(1_000).a.checksIn().isPrimary(1);
+        scenario.at(31_000).a.holding(1).checksIn();
+        scenario.at(120_000).b.checksIn();
+        scenario.newChanges();
 
-        story.at(151_000).tick();
-        story.at(151_073).b.checksIn().isPrimary(2);
+        scenario.at(151_000).tick();
+        scenario.at(151_073).b.checksIn().isPrimary(2);
 
         long known = version == RulesVersion.V1 ? 0 : 1;
-        assertThat(story.newChanges())
+        assertThat(scenario.newChanges())
                 .extracting(Change::kind, Change::vacantForMillis, Change::previousSilentForMillis)
                 .containsExactly(
                         tuple(ChangeKind.VACATED, 0L, 120_000 * known),
@@ -181,58 +181,58 @@ final class RulesVersionTest {
     /** Check-ins of a new run are no sign of life of the run that holds the lease. */
     @Test
     void silenceOfAPrimaryIsNotEndedByItsNextRun() {
-        PoolScenario story = new PoolScenario();
-        story.at(1_000).a.checksIn().isPrimary(1);
-        TestInstance next = story.a.run(0xA2);
-        long nonce = story.at(6_000).a.run(0xA2).checksIn().answer().nonce();
+        PoolScenario scenario = new PoolScenario();
+        scenario.at(1_000).a.checksIn().isPrimary(1);
+        TestInstance next = scenario.a.run(0xA2);
+        long nonce = scenario.at(6_000).a.run(0xA2).checksIn().answer().nonce();
         next.seq(2).echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
-        story.at(6_800);
-        next.naming(story.a).checksIn().isPrimary(2);
+        scenario.at(6_800);
+        next.naming(scenario.a).checksIn().isPrimary(2);
 
-        assertThat(story.lastChange().previousSilentForMillis()).isEqualTo(5_800);
-        assertThat(story.lastChange().vacantForMillis()).isZero();
+        assertThat(scenario.lastChange().previousSilentForMillis()).isEqualTo(5_800);
+        assertThat(scenario.lastChange().vacantForMillis()).isZero();
     }
 
     @ParameterizedTest
     @EnumSource
     void switchoverThatEndsBecauseThePrimaryMayStayIsRecordedFromVersion2(RulesVersion version) {
-        PoolScenario story = by(version);
-        story.a.checksIn().isPrimary(1);
-        story.b.checksIn();
-        story.a.electable(false).holding(1).checksIn();
-        story.switchesOverTo(story.b);
-        story.newChanges();
+        PoolScenario scenario = by(version);
+        scenario.a.checksIn().isPrimary(1);
+        scenario.b.checksIn();
+        scenario.a.electable(false).holding(1).checksIn();
+        scenario.switchesOverTo(scenario.b);
+        scenario.newChanges();
 
-        story.a.electable(true).holding(1).checksIn().isPrimary(1);
+        scenario.a.electable(true).holding(1).checksIn().isPrimary(1);
 
         if (version == RulesVersion.V1) {
-            story.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
+            scenario.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
         } else {
-            story.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1", "SWITCHOVER_DROPPED ELECTABLE_AGAIN ->b");
-            assertThat(story.lastChange().trigger().requester()).isEqualTo(PoolScenario.OPERATOR);
+            scenario.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1", "SWITCHOVER_DROPPED ELECTABLE_AGAIN ->b");
+            assertThat(scenario.lastChange().trigger().requester()).isEqualTo(PoolScenario.OPERATOR);
         }
     }
 
     @Test
     void drainWithoutAnOperatorDropsNoSwitchover() {
-        PoolScenario story = new PoolScenario();
-        story.a.checksIn().isPrimary(1);
-        story.b.checksIn();
-        story.a.electable(false).holding(1).checksIn();
-        story.newChanges();
+        PoolScenario scenario = new PoolScenario();
+        scenario.a.checksIn().isPrimary(1);
+        scenario.b.checksIn();
+        scenario.a.electable(false).holding(1).checksIn();
+        scenario.newChanges();
 
-        story.a.electable(true).holding(1).checksIn().isPrimary(1);
+        scenario.a.electable(true).holding(1).checksIn().isPrimary(1);
 
-        story.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
+        scenario.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
     }
 
     /** A command of a later release, as this release sees it. */
     @Test
     void unknownCommandOrOperationIsNeverTreatedAsAnotherOne() {
-        PoolScenario story = new PoolScenario();
-        story.a.checksIn();
-        story.pauses();
+        PoolScenario scenario = new PoolScenario();
+        scenario.a.checksIn();
+        scenario.pauses();
         Command unknown = (new Command[1])[0];
         Operation unknownToo = (new Operation[1])[0];
         ApplyContext applyContext = new ApplyContext(
@@ -241,8 +241,8 @@ final class RulesVersionTest {
                 new CommandProcessor(applyContext, new Pools(ClusterLimits.FIXED, ClusterTime.ZERO));
 
         assertThatThrownBy(() -> commandProcessor.process(unknown)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> story.operates(unknownToo)).isInstanceOf(IllegalStateException.class);
-        assertThat(story.view().pause()).isPresent();
+        assertThatThrownBy(() -> scenario.operates(unknownToo)).isInstanceOf(IllegalStateException.class);
+        assertThat(scenario.view().pause()).isPresent();
     }
 
     private static PoolScenario by(RulesVersion version) {

@@ -17,31 +17,31 @@ final class ScheduledSwitchoverTest {
     private static final long WALL = 1_700_000_000_000L;
     private static final long DAY = 24 * 3_600_000L;
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @BeforeEach
     void aHoldsAndTheOtherStandsBy() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        story.newChanges();
+        scenario.newChanges();
     }
 
     @Test
     void scheduledSwitchoverIsShownUntilItBegins() {
-        story.at(1_000);
+        scenario.at(1_000);
         schedule(Optional.of(b.id()), 60_000).isAccepted("a", "-");
 
-        ScheduledSwitchoverView seen = story.view().scheduledSwitchover().orElseThrow();
+        ScheduledSwitchoverView seen = scenario.view().scheduledSwitchover().orElseThrow();
         assertThat(seen)
                 .isEqualTo(new ScheduledSwitchoverView(
                         Optional.of(b.id()), WALL + 60_000, WALL + 1_000, 59_000, PoolScenario.OPERATOR));
-        assertThat(story.machine.nextDue().orElseThrow().millis()).isLessThanOrEqualTo(60_000);
+        assertThat(scenario.machine.nextDue().orElseThrow().millis()).isLessThanOrEqualTo(60_000);
 
-        story.at(60_000).tick();
-        assertThat(story.view().scheduledSwitchover()).isEmpty();
-        assertThat(story.view().target()).contains(b.id());
+        scenario.at(60_000).tick();
+        assertThat(scenario.view().scheduledSwitchover()).isEmpty();
+        assertThat(scenario.view().target()).contains(b.id());
     }
 
     @Test
@@ -55,7 +55,7 @@ final class ScheduledSwitchoverTest {
 
     @Test
     void scheduledTimesAreLimitedByTheLeadersWallClock() {
-        story.at(1_000);
+        scenario.at(1_000);
         schedule(Optional.empty(), 1_000).isRejected(RejectionReason.OUT_OF_RANGE, "at");
         schedule(Optional.empty(), 1_000 + 30 * DAY + 1).isRejected(RejectionReason.OUT_OF_RANGE, "at");
         schedule(Optional.empty(), Long.MAX_VALUE - WALL).isRejected(RejectionReason.OUT_OF_RANGE, "at");
@@ -67,20 +67,20 @@ final class ScheduledSwitchoverTest {
     @Test
     void repeatedScheduleRecordsNothing() {
         schedule(Optional.of(b.id()), 60_000);
-        story.at(5).tick();
-        story.newChanges();
+        scenario.at(5).tick();
+        scenario.newChanges();
 
         schedule(Optional.of(b.id()), 60_000).isAccepted("a", "-");
 
-        story.recorded();
+        scenario.recorded();
         schedule(Optional.empty(), 60_000);
-        story.recorded("SWITCHOVER_SCHEDULED REQUESTED ->-");
+        scenario.recorded("SWITCHOVER_SCHEDULED REQUESTED ->-");
     }
 
     @Test
     void nodeThatRestartsFromASnapshotKeepsTheSwitchover() {
         schedule(Optional.of(b.id()), 60_000);
-        PoolScenario restarted = new PoolScenario(LeaseStateMachine.from(story.machine.snapshot()));
+        PoolScenario restarted = new PoolScenario(LeaseStateMachine.from(scenario.machine.snapshot()));
 
         restarted.at(60_000).tick();
 
@@ -92,7 +92,7 @@ final class ScheduledSwitchoverTest {
     void recoveryDropsTheSwitchoverAndRecordsIt() {
         schedule(Optional.of(b.id()), 60_000);
         Recovery.RecoveryResult outcome =
-                new Recovery(WALL + 10, 0, false, PoolScenario.OPERATOR).recover(story.machine.snapshot());
+                new Recovery(WALL + 10, 0, false, PoolScenario.OPERATOR).recover(scenario.machine.snapshot());
         PoolScenario restored =
                 new PoolScenario(LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot()));
 
@@ -107,13 +107,13 @@ final class ScheduledSwitchoverTest {
     @Test
     void switchoverIsDroppedWhenItsTargetWasEvicted() {
         schedule(Optional.of(b.id()), 60_000);
-        story.evicts(b);
-        story.newChanges();
+        scenario.evicts(b);
+        scenario.newChanges();
 
-        story.at(60_000).tick();
+        scenario.at(60_000).tick();
 
-        story.recorded("SWITCHOVER_DROPPED TARGET_LOST ->b");
-        story.is("HELD a 1 until 120000");
+        scenario.recorded("SWITCHOVER_DROPPED TARGET_LOST ->b");
+        scenario.is("HELD a 1 until 120000");
     }
 
     @Test
@@ -122,13 +122,13 @@ final class ScheduledSwitchoverTest {
         b.leaves();
         schedule(Optional.empty(), 2 * PoolScenario.RETENTION);
 
-        story.at(2 * PoolScenario.RETENTION - 1).tick().is("VACANT");
-        story.newChanges();
-        story.at(2 * PoolScenario.RETENTION).tick().is("NO POOL");
-        story.recorded("SWITCHOVER_DROPPED NO_PRIMARY ->-", "POOL_REMOVED NONE ->-");
+        scenario.at(2 * PoolScenario.RETENTION - 1).tick().is("VACANT");
+        scenario.newChanges();
+        scenario.at(2 * PoolScenario.RETENTION).tick().is("NO POOL");
+        scenario.recorded("SWITCHOVER_DROPPED NO_PRIMARY ->-", "POOL_REMOVED NONE ->-");
     }
 
     private ReceivedResponse schedule(Optional<InstanceId> to, long atMillis) {
-        return story.operates(new Operation.Schedule(to, WALL + atMillis));
+        return scenario.operates(new Operation.Schedule(to, WALL + atMillis));
     }
 }

@@ -20,48 +20,49 @@ final class SettingsAndLimitsTest {
 
     private static final OptionalLong UNSET = OptionalLong.empty();
 
-    private final PoolScenario story = new PoolScenario();
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
 
     @Test
     void previewReturnsTheResultOfAChangeAndChangesNothing() {
         SettingsOverrides change = PoolScenario.timing(1_000, 3_000);
-        StateSnapshot before = story.machine.snapshot();
+        StateSnapshot before = scenario.machine.snapshot();
 
-        CommandResult preview = story.machine.previewSettings(PoolScenario.POOL, change);
+        CommandResult preview = scenario.machine.previewSettings(PoolScenario.POOL, change);
 
-        assertThat(story.machine.snapshot()).isEqualTo(before);
-        assertThat(preview).isEqualTo(story.set(change).commandResult());
+        assertThat(scenario.machine.snapshot()).isEqualTo(before);
+        assertThat(preview).isEqualTo(scenario.set(change).commandResult());
     }
 
     @Test
     void newSettingsNeverShortenALease() {
         a.checksIn();
 
-        story.at(10_000).set(PoolScenario.timing(1_000, 3_000));
-        story.is("HELD a 1 until 120000");
-        story.at(20_000);
+        scenario.at(10_000).set(PoolScenario.timing(1_000, 3_000));
+        scenario.is("HELD a 1 until 120000");
+        scenario.at(20_000);
         a.holding(1).checksIn().isPrimary(1, 2_700).checksInIn(1_000);
-        story.is("HELD a 1 until 120000").at(118_000);
+        scenario.is("HELD a 1 until 120000").at(118_000);
         a.holding(1).checksIn().isPrimary(1, 2_700);
-        story.is("HELD a 1 until 121000");
+        scenario.is("HELD a 1 until 121000");
     }
 
     @Test
     void longerTtlCountsFromTheNextRenewal() {
         a.checksIn();
 
-        story.set(PoolScenario.timing(30_000, 600_000));
+        scenario.set(PoolScenario.timing(30_000, 600_000));
 
-        story.is("HELD a 1 until 120000").at(30_000);
+        scenario.is("HELD a 1 until 120000").at(30_000);
         a.holding(1).checksIn().isPrimary(1, 540_000);
-        story.is("HELD a 1 until 630000");
+        scenario.is("HELD a 1 until 630000");
     }
 
     @Test
     void marginRoundsUp() {
-        CommandResult commandResult = story.set(PoolScenario.timing(100, 301)).commandResult();
+        CommandResult commandResult =
+                scenario.set(PoolScenario.timing(100, 301)).commandResult();
 
         assertThat(((CommandResult.SettingsApplied) commandResult).settings().safetyMarginMillis())
                 .isEqualTo(31);
@@ -69,9 +70,9 @@ final class SettingsAndLimitsTest {
 
     @Test
     void changeKeepsTheSettingsThatItDoesNotName() {
-        story.set(PoolScenario.timing(1_000, 9_000));
+        scenario.set(PoolScenario.timing(1_000, 9_000));
 
-        CommandResult commandResult = story.set(PoolScenario.bootstrap(2, 0)).commandResult();
+        CommandResult commandResult = scenario.set(PoolScenario.bootstrap(2, 0)).commandResult();
 
         assertThat(((CommandResult.SettingsApplied) commandResult).settings())
                 .isEqualTo(new PoolSettings(
@@ -93,7 +94,7 @@ final class SettingsAndLimitsTest {
                 Optional.of(true),
                 OptionalLong.of(-1));
 
-        ReceivedResponse receivedResponse = story.set(bad);
+        ReceivedResponse receivedResponse = scenario.set(bad);
 
         receivedResponse.isRejected(RejectionReason.INVALID_SETTINGS);
         assertThat(((CommandResult.Rejected) receivedResponse.commandResult()).violations())
@@ -112,8 +113,8 @@ final class SettingsAndLimitsTest {
 
     @Test
     void ttlBelowThreeIntervalsIsRejected() {
-        story.set(PoolScenario.timing(1_000, 2_999)).isRejected(RejectionReason.INVALID_SETTINGS, "lease_ttl_ms");
-        story.is("NO POOL");
+        scenario.set(PoolScenario.timing(1_000, 2_999)).isRejected(RejectionReason.INVALID_SETTINGS, "lease_ttl_ms");
+        scenario.is("NO POOL");
     }
 
     @Test
@@ -130,31 +131,31 @@ final class SettingsAndLimitsTest {
                 Optional.empty(),
                 UNSET);
 
-        story.set(atTtl).isRejected(RejectionReason.INVALID_SETTINGS, "retention_ms");
+        scenario.set(atTtl).isRejected(RejectionReason.INVALID_SETTINGS, "retention_ms");
     }
 
     @Test
     void poolWithoutABootstrapIsVacant() {
-        story.set(PoolScenario.bootstrap(1, 0)).commandResult();
+        scenario.set(PoolScenario.bootstrap(1, 0)).commandResult();
 
-        story.is("VACANT");
+        scenario.is("VACANT");
     }
 
     @Test
     void poolWaitsForItsCandidatesBeforeTheFirstGrant() {
-        story.set(PoolScenario.bootstrap(2, 0));
+        scenario.set(PoolScenario.bootstrap(2, 0));
 
         a.checksIn().isStandby(RoleReason.BOOTSTRAPPING);
-        story.c.electable(false).checksIn().isUnelectable();
-        story.is("BOOTSTRAPPING");
+        scenario.c.electable(false).checksIn().isUnelectable();
+        scenario.is("BOOTSTRAPPING");
         b.priority(-1).checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
-        story.is("DESIGNATED a");
+        scenario.is("DESIGNATED a");
         a.checksIn().isPrimary(1);
     }
 
     @Test
     void lastCandidateOfABootstrapIsGrantedWhenItIsTheBest() {
-        story.set(PoolScenario.bootstrap(2, 0));
+        scenario.set(PoolScenario.bootstrap(2, 0));
         a.checksIn();
 
         b.priority(1).checksIn().isPrimary(1);
@@ -162,18 +163,18 @@ final class SettingsAndLimitsTest {
 
     @Test
     void bootstrapEndsAfterItsWait() {
-        story.set(PoolScenario.bootstrap(3, 40_000));
+        scenario.set(PoolScenario.bootstrap(3, 40_000));
         a.checksIn();
 
-        story.at(39_999).tick().is("BOOTSTRAPPING");
-        story.at(40_000).tick().is("DESIGNATED a");
+        scenario.at(39_999).tick().is("BOOTSTRAPPING");
+        scenario.at(40_000).tick().is("DESIGNATED a");
     }
 
     @Test
     void bootstrapWithoutAWaitHasNoTimeLimit() {
-        story.set(PoolScenario.bootstrap(2, 0));
+        scenario.set(PoolScenario.bootstrap(2, 0));
         for (int i = 0; i < 100; i++) {
-            story.at(i * 30_000L);
+            scenario.at(i * 30_000L);
             a.checksIn().isStandby(RoleReason.BOOTSTRAPPING);
         }
     }
@@ -183,7 +184,7 @@ final class SettingsAndLimitsTest {
         a.checksIn();
         a.leaves();
 
-        story.set(PoolScenario.bootstrap(3, 0));
+        scenario.set(PoolScenario.bootstrap(3, 0));
 
         b.checksIn().isPrimary(2);
     }
@@ -191,45 +192,45 @@ final class SettingsAndLimitsTest {
     @Test
     void instanceIsForgottenAfterRetentionAndThePoolWithItsLastInstance() {
         a.electable(false).checksIn();
-        story.at(10);
+        scenario.at(10);
         b.electable(false).checksIn();
-        story.newChanges();
+        scenario.newChanges();
 
-        story.at(PoolScenario.RETENTION - 1).tick();
-        assertThat(story.machine.instances()).isEqualTo(2);
-        story.at(PoolScenario.RETENTION).tick();
-        assertThat(story.machine.instances()).isEqualTo(1);
-        story.at(PoolScenario.RETENTION + 9).tick().is("VACANT");
-        story.at(PoolScenario.RETENTION + 10).tick().is("NO POOL").recorded("POOL_REMOVED NONE ->-");
-        assertThat(story.machine.instances()).isZero();
-        assertThat(story.machine.nextDue()).isEmpty();
+        scenario.at(PoolScenario.RETENTION - 1).tick();
+        assertThat(scenario.machine.instances()).isEqualTo(2);
+        scenario.at(PoolScenario.RETENTION).tick();
+        assertThat(scenario.machine.instances()).isEqualTo(1);
+        scenario.at(PoolScenario.RETENTION + 9).tick().is("VACANT");
+        scenario.at(PoolScenario.RETENTION + 10).tick().is("NO POOL").recorded("POOL_REMOVED NONE ->-");
+        assertThat(scenario.machine.instances()).isZero();
+        assertThat(scenario.machine.nextDue()).isEmpty();
     }
 
     @Test
     void instanceThatLeftIsRememberedForRetention() {
         a.checksIn();
-        story.at(5_000);
+        scenario.at(5_000);
         a.leaves();
 
-        story.at(PoolScenario.RETENTION + 4_999).tick();
+        scenario.at(PoolScenario.RETENTION + 4_999).tick();
         a.checksIn().isSuperseded(RoleReason.LEFT);
-        story.at(PoolScenario.RETENTION + 5_000).tick().is("NO POOL");
+        scenario.at(PoolScenario.RETENTION + 5_000).tick().is("NO POOL");
     }
 
     @Test
     void poolWithItsOwnSettingsStaysWithoutInstances() {
-        story.set(PoolScenario.timing(1_000, 9_000));
+        scenario.set(PoolScenario.timing(1_000, 9_000));
         a.checksIn();
 
-        story.at(2 * PoolScenario.RETENTION).tick().is("VACANT");
+        scenario.at(2 * PoolScenario.RETENTION).tick().is("VACANT");
 
-        assertThat(story.machine.instances()).isZero();
+        assertThat(scenario.machine.instances()).isZero();
     }
 
     @Test
     void firstCheckInCreatesAPoolOnlyIfItMay() {
         a.onlyKnownPools().checksIn().isRejected(RejectionReason.UNKNOWN_POOL, "pool");
-        story.is("NO POOL");
+        scenario.is("NO POOL");
         b.checksIn().isPrimary(1);
         a.checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
     }
@@ -332,7 +333,7 @@ final class SettingsAndLimitsTest {
         a.seq(Long.MAX_VALUE).priority(Integer.MIN_VALUE).checksIn().isPrimary(1);
         a.seq(Long.MAX_VALUE).checksIn().isRejected(RejectionReason.STALE_SEQUENCE);
         b.priority(Integer.MAX_VALUE).echoing(Long.MIN_VALUE).checksIn().isStandby(RoleReason.ANOTHER_HOLDS);
-        story.does(new Command.Renewal(new RenewalHandle(Long.MAX_VALUE), Long.MIN_VALUE, ReportedEpoch.UNSPECIFIED))
+        scenario.does(new Command.Renewal(new RenewalHandle(Long.MAX_VALUE), Long.MIN_VALUE, ReportedEpoch.UNSPECIFIED))
                 .isRejected(RejectionReason.UNKNOWN_HANDLE);
     }
 
@@ -350,7 +351,7 @@ final class SettingsAndLimitsTest {
                 Optional.empty(),
                 UNSET);
 
-        story.set(bad)
+        scenario.set(bad)
                 .isRejected(
                         RejectionReason.INVALID_SETTINGS,
                         "check_in_interval_ms",
@@ -365,10 +366,10 @@ final class SettingsAndLimitsTest {
             OptionalLong value = OptionalLong.of(extreme);
             SettingsOverrides bad = new SettingsOverrides(
                     value, value, value, value, value, OptionalInt.empty(), value, value, Optional.empty(), value);
-            assertThat(((CommandResult.Rejected) story.set(bad).commandResult()).violations())
+            assertThat(((CommandResult.Rejected) scenario.set(bad).commandResult()).violations())
                     .hasSizeGreaterThanOrEqualTo(6);
         }
-        story.set(PoolScenario.timing(Long.MAX_VALUE, 120_000))
+        scenario.set(PoolScenario.timing(Long.MAX_VALUE, 120_000))
                 .isRejected(RejectionReason.INVALID_SETTINGS, "check_in_interval_ms");
     }
 
@@ -377,10 +378,10 @@ final class SettingsAndLimitsTest {
         a.checksIn();
         b.checksIn();
 
-        story.at(10).set(PoolScenario.timing(1_000, 3_000));
+        scenario.at(10).set(PoolScenario.timing(1_000, 3_000));
 
-        assertThat(story.machine.nextDue().orElseThrow().millis()).isLessThanOrEqualTo(3_000);
-        story.at(3_000).tick();
-        assertThat(story.instance(b).live()).isFalse();
+        assertThat(scenario.machine.nextDue().orElseThrow().millis()).isLessThanOrEqualTo(3_000);
+        scenario.at(3_000).tick();
+        assertThat(scenario.instance(b).live()).isFalse();
     }
 }

@@ -29,7 +29,7 @@ final class SettingsValidatorTest {
             "hold_down_ms");
 
     /** Settings that break no rule and leave every field its full range. */
-    private static final long[] SOUND = {HOUR, 3 * HOUR, HOUR, DAY, HOUR, 1, 0, 60_000, 0, 0};
+    private static final long[] VALID = {HOUR, 3 * HOUR, HOUR, DAY, HOUR, 1, 0, 60_000, 0, 0};
 
     @ParameterizedTest
     @CsvSource({
@@ -42,11 +42,11 @@ final class SettingsValidatorTest {
         "safety_margin_ms, 1, 5400000",
         "retention_ms, 10800001, 2592000000",
     })
-    void fieldIsLimitedToItsRange(String field, long least, long most) {
-        assertThat(violations(field, least)).isEmpty();
-        assertThat(violations(field, most)).isEmpty();
-        assertThat(violations(field, least - 1)).contains(field);
-        assertThat(violations(field, most + 1)).isNotEmpty();
+    void fieldIsLimitedToItsRange(String field, long min, long max) {
+        assertThat(violations(field, min)).isEmpty();
+        assertThat(violations(field, max)).isEmpty();
+        assertThat(violations(field, min - 1)).contains(field);
+        assertThat(violations(field, max + 1)).isNotEmpty();
     }
 
     @Test
@@ -99,7 +99,7 @@ final class SettingsValidatorTest {
     }
 
     private static List<String> violations(String field, long value) {
-        long[] values = SOUND.clone();
+        long[] values = VALID.clone();
         values[FIELDS.indexOf(field)] = value;
         return violations(settings(values));
     }

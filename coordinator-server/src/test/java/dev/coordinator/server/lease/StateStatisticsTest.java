@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 final class StateStatisticsTest {
 
     private final LeaseStateMachine machine = new LeaseStateMachine();
-    private final PoolScenario story = new PoolScenario(machine);
-    private final TestInstance a = story.a;
-    private final TestInstance b = story.b;
-    private final TestInstance c = story.c;
+    private final PoolScenario scenario = new PoolScenario(machine);
+    private final TestInstance a = scenario.a;
+    private final TestInstance b = scenario.b;
+    private final TestInstance c = scenario.c;
 
     @Test
     void emptyStateHasZeroInEveryState() {
@@ -42,7 +42,7 @@ final class StateStatisticsTest {
                 StateStatistics.InstanceState.UNELECTABLE, 1));
         assertThat(taken(10).poolsWithoutSuccessor()).isZero();
 
-        story.switchesOverTo(b);
+        scenario.switchesOverTo(b);
         assertInstances(Map.of(
                 StateStatistics.InstanceState.DRAINING, 1,
                 StateStatistics.InstanceState.STANDBY, 1,
@@ -53,7 +53,7 @@ final class StateStatisticsTest {
         assertThat(taken(10).instances()).containsEntry(StateStatistics.InstanceState.LEFT, 2);
         assertThat(taken(10).poolsWithoutSuccessor()).isEqualTo(1);
 
-        story.at(121_000).tick();
+        scenario.at(121_000).tick();
         assertInstances(Map.of(StateStatistics.InstanceState.LOST, 1, StateStatistics.InstanceState.LEFT, 2));
     }
 
@@ -61,11 +61,11 @@ final class StateStatisticsTest {
     void poolsAreCountedByLeaseState() {
         a.checksIn().isPrimary(1);
         assertPool(StateStatistics.PoolState.HELD);
-        story.pauses();
+        scenario.pauses();
         assertThat(taken(10).pausedPools()).isEqualTo(1);
-        story.resumes();
+        scenario.resumes();
         b.checksIn();
-        story.switchesOverTo(b);
+        scenario.switchesOverTo(b);
         assertPool(StateStatistics.PoolState.DRAINING);
         a.leaves();
         assertPool(StateStatistics.PoolState.DESIGNATED);
@@ -83,13 +83,13 @@ final class StateStatisticsTest {
                 .addStatistics(Optional.empty(), 10, recovered);
         assertThat(recovered.pools()).containsEntry(StateStatistics.PoolState.QUIET, 1);
 
-        story.operates(new Operation.Delete());
+        scenario.operates(new Operation.Delete());
         assertPool(StateStatistics.PoolState.DELETED);
     }
 
     @Test
     void bootstrappingPoolIsCountedSeparately() {
-        story.set(PoolScenario.bootstrap(2, 0));
+        scenario.set(PoolScenario.bootstrap(2, 0));
         a.checksIn();
         assertPool(StateStatistics.PoolState.BOOTSTRAPPING);
     }
@@ -98,7 +98,7 @@ final class StateStatisticsTest {
     void pageEndsWithItsLastPool() {
         for (int pool = 0; pool < 3; pool++) {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
-            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
+            scenario.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
         StateStatistics two = new StateStatistics();
 
@@ -111,7 +111,7 @@ final class StateStatisticsTest {
     void totalIsTheSameForAnyPageSize() {
         for (int pool = 0; pool < 7; pool++) {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
-            story.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
+            scenario.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
 
         for (int page : new int[] {1, 2, 7, 8}) {
@@ -123,7 +123,7 @@ final class StateStatisticsTest {
     void firstPoolsByNameAreListedOneByOne() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        story.does(new Command.SetPoolSettings(
+        scenario.does(new Command.SetPoolSettings(
                 new PoolName("zebra"), PoolScenario.timing(10_000, 60_000), Requester.NONE));
         PoolName name = machine.list("", Optional.empty(), 1).get(0).name();
 

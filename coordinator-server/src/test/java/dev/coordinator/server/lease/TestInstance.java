@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class TestInstance {
 
-    private final PoolScenario story;
+    private final PoolScenario scenario;
     private final InstanceId id;
     private final IncarnationId run;
     private InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT;
@@ -22,8 +22,8 @@ final class TestInstance {
     private long nonce;
     private long seq;
 
-    TestInstance(PoolScenario story, String id, long run) {
-        this.story = story;
+    TestInstance(PoolScenario scenario, String id, long run) {
+        this.scenario = scenario;
         this.id = new InstanceId(id);
         this.run = new IncarnationId(run);
     }
@@ -34,7 +34,7 @@ final class TestInstance {
 
     /** Another run of the same instance. */
     TestInstance run(long other) {
-        return new TestInstance(story, id.value(), other);
+        return new TestInstance(scenario, id.value(), other);
     }
 
     /** Client of the same instance that sends no incarnation. */
@@ -84,7 +84,7 @@ final class TestInstance {
     }
 
     ReceivedResponse checksIn() {
-        ReceivedResponse receivedResponse = story.does(checkIn());
+        ReceivedResponse receivedResponse = scenario.does(checkIn());
         if (receivedResponse.commandResult() instanceof CommandResult.CheckInResult checkInResult
                 && !checkInResult.renewalHandle().isNone()) {
             renewalHandle = checkInResult.renewalHandle();
@@ -95,11 +95,11 @@ final class TestInstance {
     ReceivedResponse renews() {
         Command.Renewal renewal = new Command.Renewal(renewalHandle, nextSeq(), reportedEpoch);
         reportedEpoch = ReportedEpoch.UNSPECIFIED;
-        return story.does(renewal);
+        return scenario.does(renewal);
     }
 
     ReceivedResponse leaves() {
-        return story.does(new Command.Leave(PoolScenario.POOL, id, run, nextSeq()));
+        return scenario.does(new Command.Leave(PoolScenario.POOL, id, run, nextSeq()));
     }
 
     Command.CheckIn checkIn() {

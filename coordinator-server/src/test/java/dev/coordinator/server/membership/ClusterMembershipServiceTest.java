@@ -190,7 +190,7 @@ final class ClusterMembershipServiceTest {
     @Test
     void leadershipIsTransferredToAReachableVoter() {
         three.silent.add(id(3));
-        introduce(2, false);
+        setNodeInfo(2, false);
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(3)), callback)),
@@ -220,7 +220,7 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void leadershipStaysIfAllOthersAreDrainedOrUnreachable() {
-        introduce(2, true);
+        setNodeInfo(2, true);
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
@@ -244,7 +244,7 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void leadershipIsNotTransferredToALeavingNode() {
-        introduce(2, false);
+        setNodeInfo(2, false);
         three.rosterHolder.replicated(RosterHistory.of(three.rosterHolder
                 .replicated()
                 .with(FakeVoterConfiguration.member(2).withState(MemberState.LEAVING))));
@@ -268,7 +268,7 @@ final class ClusterMembershipServiceTest {
         boolean[] draining = {false};
         DrainLeadershipTransfer drainLeadershipTransfer =
                 new DrainLeadershipTransfer(id(1), membership(three), () -> draining[0], three::status, () -> now[0]);
-        introduce(2, false);
+        setNodeInfo(2, false);
 
         drainLeadershipTransfer.tick();
         assertThat(three.requests).isEmpty();
@@ -299,7 +299,7 @@ final class ClusterMembershipServiceTest {
                 MembershipRejection.NOT_NOW,
                 "try again when node n4 has caught up and votes, or remove that node");
         three.settled = true;
-        introduce(2, false);
+        setNodeInfo(2, false);
         three.obstacle = Optional.of("Changing the configuration");
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
@@ -310,21 +310,21 @@ final class ClusterMembershipServiceTest {
     @Test
     void nodeMayStopIfTheOthersAreAQuorum() {
         three.role = LogStatus.RaftRole.FOLLOWER;
-        introduce(2, false);
-        introduce(3, false);
+        setNodeInfo(2, false);
+        setNodeInfo(3, false);
 
         assertThat(checkSafeToStop(three)).isInstanceOf(MembershipResult.Accepted.class);
     }
 
     @Test
     void nodeMayNotStopIfOthersAreUnreachableDrainedOrReplaced() {
-        introduce(2, false);
+        setNodeInfo(2, false);
         assertRejected(
                 checkSafeToStop(three),
                 MembershipRejection.QUORUM_AT_RISK,
                 "1 of 3 voters remain, which is not a quorum; n3 does not respond");
 
-        introduce(3, true);
+        setNodeInfo(3, true);
         assertRejected(checkSafeToStop(three), MembershipRejection.QUORUM_AT_RISK, "; n3 is being drained");
 
         three.nodeInfos.put(raft(3), new NodeInfo(id(3), new StorageId(99), 0, false));
@@ -344,12 +344,12 @@ final class ClusterMembershipServiceTest {
                 .isInstanceOf(MembershipResult.Accepted.class);
     }
 
-    private void introduce(int number, boolean draining) {
+    private void setNodeInfo(int number, boolean draining) {
         three.nodeInfos.put(raft(number), new NodeInfo(id(number), StorageId.FIRST, 7, draining));
     }
 
-    private static MembershipResult checkSafeToStop(FakeVoterConfiguration electorate) {
-        return outcome(callback -> membership(electorate).checkSafeToStop(id(1), callback));
+    private static MembershipResult checkSafeToStop(FakeVoterConfiguration voterConfiguration) {
+        return outcome(callback -> membership(voterConfiguration).checkSafeToStop(id(1), callback));
     }
 
     @Test
@@ -375,21 +375,27 @@ final class ClusterMembershipServiceTest {
         assertRejected(remove(three, 1), MembershipRejection.CHANGE_UNDER_WAY, "try again");
     }
 
-    private static ClusterMembershipService membership(FakeVoterConfiguration electorate) {
+    private static ClusterMembershipService membership(FakeVoterConfiguration voterConfiguration) {
         return new ClusterMembershipService(
-                electorate.rosterHolder, electorate::replaceRoster, electorate, electorate::status, Runnable::run);
+                voterConfiguration.rosterHolder,
+                voterConfiguration::replaceRoster,
+                voterConfiguration,
+                voterConfiguration::status,
+                Runnable::run);
     }
 
-    private static MembershipResult add(FakeVoterConfiguration electorate, int node) {
-        return outcome(callback -> membership(electorate).addNode(id(node), api(node), raft(node), ALICE, callback));
+    private static MembershipResult add(FakeVoterConfiguration voterConfiguration, int node) {
+        return outcome(
+                callback -> membership(voterConfiguration).addNode(id(node), api(node), raft(node), ALICE, callback));
     }
 
-    private static MembershipResult remove(FakeVoterConfiguration electorate, int node) {
-        return outcome(callback -> membership(electorate).removeNode(id(node), ALICE, callback));
+    private static MembershipResult remove(FakeVoterConfiguration voterConfiguration, int node) {
+        return outcome(callback -> membership(voterConfiguration).removeNode(id(node), ALICE, callback));
     }
 
-    private static MembershipResult move(FakeVoterConfiguration electorate, int node, int place) {
-        return outcome(callback -> membership(electorate).moveNode(id(node), api(place), raft(place), ALICE, callback));
+    private static MembershipResult move(FakeVoterConfiguration voterConfiguration, int node, int place) {
+        return outcome(callback ->
+                membership(voterConfiguration).moveNode(id(node), api(place), raft(place), ALICE, callback));
     }
 
     private static MembershipResult outcome(Consumer<Consumer<MembershipResult>> operation) {

@@ -73,15 +73,15 @@ final class FakeVoterConfiguration implements VoterConfiguration {
         return new LogStatus(role, 1, Optional.empty(), 0, 0, 0);
     }
 
-    void replaceRoster(RosterUpdate next, UpdateCallback completion) {
+    void replaceRoster(RosterUpdate next, UpdateCallback callback) {
         if (logCommandFailure.isPresent()) {
-            completion.failed(logCommandFailure.get());
+            callback.failed(logCommandFailure.get());
         } else if (rosterHolder.replicated().orNext(next.roster()).equals(next.roster())) {
             written.add(next.roster());
             rosterHolder.replicated(rosterHolder.history().after(next, WALL));
-            completion.applied(true);
+            callback.applied(true);
         } else {
-            completion.applied(false);
+            callback.applied(false);
         }
     }
 

@@ -41,7 +41,7 @@ final class PeerStatusTrackerTest {
     private final PeerStatusTracker peerStatusTracker = new PeerStatusTracker(
             SELF,
             rosterHolder,
-            electorate(),
+            voterConfiguration(),
             () -> committed,
             () -> TimeUnit.MILLISECONDS.toNanos(1000 * seconds + waitedMillis),
             new LogChecksumHistory(),
@@ -97,7 +97,7 @@ final class PeerStatusTrackerTest {
     }
 
     /** Only {@code requestNodeInfo} is used. */
-    private VoterConfiguration electorate() {
+    private VoterConfiguration voterConfiguration() {
         return (VoterConfiguration) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {VoterConfiguration.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("requestNodeInfo")) {

@@ -173,7 +173,7 @@ final class ExportedMetrics {
     }
 
     /** Whether a label's value is the name of a constant of this enum. */
-    static boolean isWordOf(Class<? extends Enum<?>> type, String text) {
+    static boolean isConstantOf(Class<? extends Enum<?>> type, String text) {
         return Arrays.stream(type.getEnumConstants())
                 .anyMatch(constant -> CheckInMetrics.label(constant).equals(text));
     }

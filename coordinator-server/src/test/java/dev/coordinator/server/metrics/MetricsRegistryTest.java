@@ -193,12 +193,12 @@ final class MetricsRegistryTest {
     }
 
     /** Three pools with a primary each, with series of their own up to this number. */
-    private static StateStatistics countedUpTo(int most) {
+    private static StateStatistics countedUpTo(int max) {
         LeaseStateMachine machine = new LeaseStateMachine();
         for (String pool : List.of("a", "b", "c")) {
             machine.apply(new EntryTimestamp(ClusterTime.ZERO, 0), List.of(checkIn(pool)), change -> {});
         }
-        StateStatistics stateStatistics = new StateStatistics(most);
+        StateStatistics stateStatistics = new StateStatistics(max);
         machine.addStatistics(Optional.empty(), 10, stateStatistics);
         return stateStatistics;
     }

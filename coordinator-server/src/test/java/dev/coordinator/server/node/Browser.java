@@ -103,8 +103,8 @@ final class Browser implements AutoCloseable {
     }
 
     private Optional<String> port() throws IOException {
-        Matcher output = STARTED.matcher(Files.readString(folder.resolve("driver.log")));
-        return output.find() ? Optional.of(output.group(1)) : Optional.empty();
+        Matcher matcher = STARTED.matcher(Files.readString(folder.resolve("driver.log")));
+        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     void go(String url) throws IOException, InterruptedException {
@@ -125,7 +125,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Sets the system's color scheme: light or dark. */
-    void looks(String scheme) throws IOException, InterruptedException {
+    void setColorScheme(String scheme) throws IOException, InterruptedException {
         devtools(
                 "Emulation.setEmulatedMedia",
                 "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"" + scheme + "\"}]}");
@@ -238,7 +238,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Screenshot as a PNG. */
-    byte[] picture() throws IOException, InterruptedException {
+    byte[] screenshot() throws IOException, InterruptedException {
         return Base64.getDecoder().decode(send("GET", "/screenshot", null).getAsString());
     }
 

@@ -90,7 +90,7 @@ final class ConsoleAccessibilityIT {
     @ParameterizedTest
     @ValueSource(strings = {"light", "dark"})
     void textsHaveEnoughContrast(String scheme) throws Exception {
-        browser.looks(scheme);
+        browser.setColorScheme(scheme);
         open("/#/pools");
 
         assertThat(browser.run(CONTRAST).getAsJsonArray()).isEmpty();
@@ -98,13 +98,13 @@ final class ConsoleAccessibilityIT {
 
     @Test
     void selectedColorSchemeOverridesThatOfTheSystem() throws Exception {
-        browser.looks("dark");
+        browser.setColorScheme("dark");
         open("/#/pools");
         String dark = backgroundColor();
         browser.press("t");
         browser.awaitText("#theme", "light");
         String light = backgroundColor();
-        browser.looks("light");
+        browser.setColorScheme("light");
         browser.press("t");
         browser.awaitText("#theme", "dark");
 

@@ -53,7 +53,7 @@ final class ConsoleIT {
     @BeforeEach
     void open() throws Exception {
         browser.resize(1280, 800);
-        browser.looks("light");
+        browser.setColorScheme("light");
         browser.go("about:blank");
         browser.go(node.url() + "/");
         browser.awaitThat("document.getElementById('liveness').textContent === 'Live' && " + ROWS + ".length >= 3");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Data directorys that {@code dev --data} rejects. */
+/** Data directories that {@code dev --data} rejects. */
 final class DevCommandTest {
 
     @TempDir

@@ -37,13 +37,13 @@ final class ElectionFigures {
         TestAuthority authority = new TestAuthority("An authority");
         authority.writeTo(folder, "ca.crt");
         authority.node("node").writeTo(folder, "node");
-        String speaksTls =
+        String tlsLabel =
                 "raft: {tls: {certificate: %1$s/node.crt, key: %1$s/node.key, ca: %1$s/ca.crt}}%n".formatted(folder);
         List<Took> plaintext = new ArrayList<>();
         List<Took> tls = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             plaintext.add(took(ThreeNodes.launched(place("plaintext-" + round), "")));
-            tls.add(took(ThreeNodes.launched(place("tls-" + round), speaksTls)));
+            tls.add(took(ThreeNodes.launched(place("tls-" + round), tlsLabel)));
         }
         print("plaintext", plaintext);
         print("TLS", tls);

@@ -25,7 +25,7 @@ final class FencingTokensIT {
                     "..", "coordinator-client", "src", "test", "resources", "dev", "coordinator", "client", "fencing")
             .resolve("ledger.mjs");
     private static final String CHECK_IN = "/v1/pools/billing/instances/a:checkIn";
-    private static final String WANTING = "{\"fencingAudience\": \"ledger\"}";
+    private static final String REQUESTING_TOKEN = "{\"fencingAudience\": \"ledger\"}";
 
     @TempDir
     Path folder;
@@ -78,7 +78,7 @@ final class FencingTokensIT {
         return await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(
-                        () -> node.send("POST", CHECK_IN, WANTING)
+                        () -> node.send("POST", CHECK_IN, REQUESTING_TOKEN)
                                 .get("signedFencingToken")
                                 .getAsString(),
                         text -> !text.isEmpty());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class HostileProcess implements AutoCloseable {
 
-    private static final String[] LAST_OF_ALL = {"chrt", "--idle", "0"};
+    private static final String[] IDLE_PRIORITY = {"chrt", "--idle", "0"};
 
     private final Path output;
     private final Process process;
@@ -39,7 +39,7 @@ final class HostileProcess implements AutoCloseable {
     static HostileProcess start(Path output, TargetNode targetNode, List<HostileClient> hostileClients)
             throws IOException {
         List<String> command = new ArrayList<>(List.of("taskset", "--cpu-list", aProcessor()));
-        command.addAll(List.of(LAST_OF_ALL));
+        command.addAll(List.of(IDLE_PRIORITY));
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
@@ -80,16 +80,16 @@ final class HostileProcess implements AutoCloseable {
     public static void main(String[] arguments) {
         int[] numbers = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
         TargetNode targetNode = new TargetNode(numbers[0], numbers[1], numbers[2]);
-        int abuses = numbers.length - 3;
+        int kinds = numbers.length - 3;
         for (int turn = 0; true; turn++) {
             HostileClient hostileClient =
-                    abuses == 0 ? HostileProcess::compute : HostileClients.ALL.get(numbers[3 + turn % abuses]);
+                    kinds == 0 ? HostileProcess::compute : HostileClients.ALL.get(numbers[3 + turn % kinds]);
             long begin = System.nanoTime();
             String outcome = "done";
             try {
                 hostileClient.commit(targetNode);
-            } catch (IOException turnedAway) {
-                outcome = "turned away: " + turnedAway.getMessage();
+            } catch (IOException rejected) {
+                outcome = "turned away: " + rejected.getMessage();
             }
             System.out.println(hostileClient.label() + " " + outcome);
             LockSupport.parkNanos(System.nanoTime() - begin);
@@ -97,7 +97,7 @@ final class HostileProcess implements AutoCloseable {
     }
 
     /** Computes for about as long as a round of hostile traffic. */
-    private static void compute(TargetNode spared) {
+    private static void compute(TargetNode ignored) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
         long unused = IntStream.range(0, Runtime.getRuntime().availableProcessors())
                 .parallel()

@@ -30,7 +30,7 @@ final class LogEventsReferenceTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| ([a-z]*) \\| (.+) \\|$");
 
     /** Classes that log an event from a variable. */
-    private static final Set<String> DRAWN = Set.of(
+    private static final Set<String> WITH_VARIABLE_EVENTS = Set.of(
             "ChangeLogger.java", "ClusterOperationEndpoint.java", "ClusterMembershipService.java", "RaftNode.java");
 
     /** Levels come from the source; meanings are written in the page. */
@@ -72,7 +72,9 @@ final class LogEventsReferenceTest {
     /** So that lines can be looked up and filtered by event. */
     @Test
     void everyLineBeginsWithItsEvent() {
-        assertThat(sources().filter(source -> !DRAWN.contains(source.name())).flatMap(Source::linesWithoutEvent))
+        assertThat(sources()
+                        .filter(source -> !WITH_VARIABLE_EVENTS.contains(source.name()))
+                        .flatMap(Source::linesWithoutEvent))
                 .isEmpty();
     }
 

@@ -156,9 +156,9 @@ final class MembershipIT {
     }
 
     /** Waits until at least one transfer that began after this call is done. */
-    private void awaitMoves(int least) {
+    private void awaitMoves(int min) {
         int handovers = handedOver.get();
-        await().atMost(PATIENCE).until(() -> handedOver.get() > handovers && moves() >= least);
+        await().atMost(PATIENCE).until(() -> handedOver.get() > handovers && moves() >= min);
     }
 
     /** Number of observed changes of leader. */
@@ -213,13 +213,13 @@ final class MembershipIT {
         nodes.add(node);
     }
 
-    private void remove(int node, boolean forGood) throws InterruptedException {
+    private void remove(int node, boolean permanently) throws InterruptedException {
         runOnLeader(stub -> stub.removeNode(
                 RemoveNodeRequest.newBuilder().setNodeId("n" + node).build()));
         await().atMost(PATIENCE)
                 .until(() -> leader().filter(status -> listed(status, node).isEmpty())
                         .isPresent());
-        if (forGood) {
+        if (permanently) {
             nodes.remove(node);
             cluster.kill(node);
         }
@@ -231,14 +231,14 @@ final class MembershipIT {
                 stub(number(leader)).transferLeadership(TransferLeadershipRequest.getDefaultInstance());
                 handedOver.incrementAndGet();
             });
-        } catch (StatusRuntimeException notNow) {
+        } catch (StatusRuntimeException retryable) {
             // The voters are changing, or another node leads by now; the next transfer will succeed.
             return;
         }
     }
 
     private interface Operation {
-        void tell(ClusterOperationsServiceGrpc.ClusterOperationsServiceBlockingStub stub);
+        void send(ClusterOperationsServiceGrpc.ClusterOperationsServiceBlockingStub stub);
     }
 
     /** All operations are safe to repeat, which is necessary while leadership moves. */
@@ -247,7 +247,7 @@ final class MembershipIT {
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> {
                     Optional<StatusResponse> leader = leader();
-                    leader.ifPresent(status -> operation.tell(stub(number(status))));
+                    leader.ifPresent(status -> operation.send(stub(number(status))));
                     return leader.isPresent();
                 });
     }

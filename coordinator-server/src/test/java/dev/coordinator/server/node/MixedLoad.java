@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class MixedLoad {
 
     private static final int POOLS = 12;
-    private static final String AUTHOR = "alice@laptop";
+    private static final String REQUESTER = "alice@laptop";
 
     private final ManagedChannel channel;
     private final AtomicLong answered = new AtomicLong();
@@ -158,13 +158,13 @@ final class MixedLoad {
                         .pause(PauseRequest.newBuilder()
                                 .setPool(pool)
                                 .setForMs(Duration.ofHours(2).toMillis())
-                                .setRequestedBy(AUTHOR)
+                                .setRequestedBy(REQUESTER)
                                 .build());
             case 5 ->
                 operations()
                         .cancelSwitchOver(CancelSwitchOverRequest.newBuilder()
                                 .setPool(pool)
-                                .setRequestedBy(AUTHOR)
+                                .setRequestedBy(REQUESTER)
                                 .build());
             case 7 ->
                 operations()
@@ -195,7 +195,7 @@ final class MixedLoad {
                         .evict(EvictRequest.newBuilder()
                                 .setPool(pool)
                                 .setInstanceId(instance)
-                                .setRequestedBy(AUTHOR)
+                                .setRequestedBy(REQUESTER)
                                 .setComment("writes nonsense " + turn)
                                 .build());
             default -> {}
@@ -211,7 +211,7 @@ final class MixedLoad {
                         .setAt(Timestamp.newBuilder()
                                 .setSeconds(
                                         Instant.now().plus(Duration.ofDays(7)).getEpochSecond()))
-                        .setRequestedBy(AUTHOR)
+                        .setRequestedBy(REQUESTER)
                         .build());
     }
 

@@ -74,7 +74,7 @@ final class NoisyTenantIT {
 
             try (Flood flood = new Flood(List.of(cluster.endpoints()))) {
                 await().atMost(PATIENCE).until(() -> flood.refused() >= MIN_REFUSED);
-                Membership successor = afterOneThatDies(client);
+                Membership successor = standbyOfKilledPrimary(client);
                 await().atMost(PATIENCE).until(successor::isPrimary);
                 await().atMost(PATIENCE).until(() -> flood.answered() >= MIN_ANSWERED);
             }
@@ -91,7 +91,7 @@ final class NoisyTenantIT {
      * Kills the primary of a pool, and returns the standby that waits for its lease to end. Under overload, new
      * instances may have to retry.
      */
-    private Membership afterOneThatDies(Coordinator client) {
+    private Membership standbyOfKilledPrimary(Coordinator client) {
         await().atMost(PATIENCE)
                 .ignoreExceptionsMatching(
                         refused -> Status.fromThrowable(refused).getCode() == Code.RESOURCE_EXHAUSTED)

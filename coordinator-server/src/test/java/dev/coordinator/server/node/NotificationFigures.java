@@ -47,7 +47,7 @@ final class NotificationFigures {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Map<Long, Long> decidedNanos = new ConcurrentHashMap<>();
-    private final Map<Long, Long> toldNanos = new ConcurrentHashMap<>();
+    private final Map<Long, Long> notifiedNanos = new ConcurrentHashMap<>();
     private Optional<ThreeNodes> nodes = Optional.empty();
     private String node = "";
 
@@ -87,7 +87,7 @@ final class NotificationFigures {
                         .contains("SLOW_WATCHER");
             }
         }
-        assertThat(toldNanos.keySet()).containsAll(decidedNanos.keySet());
+        assertThat(notifiedNanos.keySet()).containsAll(decidedNanos.keySet());
     }
 
     @Test
@@ -133,8 +133,8 @@ final class NotificationFigures {
 
     private void print(String what, long[] took) throws Exception {
         await().atMost(PATIENCE)
-                .until(() -> toldNanos.isEmpty() || toldNanos.keySet().containsAll(decidedNanos.keySet()));
-        long[] late = toldNanos.entrySet().stream()
+                .until(() -> notifiedNanos.isEmpty() || notifiedNanos.keySet().containsAll(decidedNanos.keySet()));
+        long[] late = notifiedNanos.entrySet().stream()
                 .mapToLong(received -> Math.max(
                         0, received.getValue() - decidedNanos.getOrDefault(received.getKey(), received.getValue())))
                 .toArray();
@@ -142,7 +142,7 @@ final class NotificationFigures {
                 "FIGURE %s: from release to the next grant %s%s%n",
                 what, spread(took), late.length == 0 ? "" : "; watch event after the response " + spread(late));
         decidedNanos.clear();
-        toldNanos.clear();
+        notifiedNanos.clear();
     }
 
     private static String spread(long[] nanos) {
@@ -158,7 +158,7 @@ final class NotificationFigures {
         try (Stream<String> lines =
                 client.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
             lines.filter(line -> line.contains("CHANGE_KIND_GRANTED") && line.contains("\"change\":{"))
-                    .forEach(line -> toldNanos.put(epoch(line), System.nanoTime()));
+                    .forEach(line -> notifiedNanos.put(epoch(line), System.nanoTime()));
         } catch (IOException | RuntimeException ended) {
             return; // The nodes were stopped.
         } catch (InterruptedException e) {

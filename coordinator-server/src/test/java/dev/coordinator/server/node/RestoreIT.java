@@ -49,7 +49,7 @@ final class RestoreIT {
         holdsSomethingOfEveryKind(backup.snapshot());
         long index = backup.metadata().logIndex();
         stopAt(old, index);
-        assertThat(replayed("old", index)).allSatisfy(image -> same(backup.snapshot(), image));
+        assertThat(replayed("old", index)).allSatisfy(snapshot -> same(backup.snapshot(), snapshot));
 
         String clusterId = CommandRun.newClusterId(file);
         ThreeNodes fresh = ThreeNodes.restored(Files.createDirectory(folder.resolve("new")), clusterId, file);
@@ -59,10 +59,10 @@ final class RestoreIT {
 
         long drawn = Long.parseLong(clusterId.split("-", -1)[1]);
         List<StateSnapshot> begun = replayed("new", index);
-        assertThat(begun).allSatisfy(image -> RecoveryComparison.check(backup.snapshot(), image, drawn));
+        assertThat(begun).allSatisfy(snapshot -> RecoveryComparison.check(backup.snapshot(), snapshot, drawn));
         assertThat(running)
-                .allSatisfy(image -> assertThat(
-                                RecordDifferences.between(begun.get(0), image).keySet())
+                .allSatisfy(snapshot -> assertThat(RecordDifferences.between(begun.get(0), snapshot)
+                                .keySet())
                         .as("changes since the new cluster began")
                         .allMatch(place -> place.startsWith("time.") || place.equals("newestWallMillis")));
     }
@@ -80,8 +80,8 @@ final class RestoreIT {
     }
 
     /** The comparison needs a state with every kind of value. */
-    private static void holdsSomethingOfEveryKind(StateSnapshot image) {
-        List<PoolSnapshot> pools = image.pools();
+    private static void holdsSomethingOfEveryKind(StateSnapshot snapshot) {
+        List<PoolSnapshot> pools = snapshot.pools();
         assertThat(pools).hasSizeGreaterThan(12);
         assertThat(pools)
                 .extracting(pool -> pool.leaseState().getClass().getSimpleName())
@@ -102,16 +102,16 @@ final class RestoreIT {
     }
 
     private List<StateSnapshot> running(ThreeNodes cluster, long index) throws Exception {
-        List<StateSnapshot> images = new ArrayList<>();
+        List<StateSnapshot> snapshots = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
             awaitApplied(cluster, node, index + 1);
             Path file = folder.resolve("running-" + node + ".backup");
             Backups.saveStale(cluster.channel(node), file);
             Backup backup = BackupFile.read(file).backup();
             assertThat(backup.metadata().logIndex()).isGreaterThan(index);
-            images.add(backup.snapshot());
+            snapshots.add(backup.snapshot());
         }
-        return images;
+        return snapshots;
     }
 
     private static void stopAt(ThreeNodes cluster, long index) throws InterruptedException {
@@ -131,11 +131,11 @@ final class RestoreIT {
     }
 
     private List<StateSnapshot> replayed(String cluster, long index) throws Exception {
-        List<StateSnapshot> images = new ArrayList<>();
+        List<StateSnapshot> snapshots = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
-            images.add(Backups.replayed(folder.resolve(cluster).resolve("n" + node + ".yaml"), index));
+            snapshots.add(Backups.replayed(folder.resolve(cluster).resolve("n" + node + ".yaml"), index));
         }
-        return images;
+        return snapshots;
     }
 
     private static void same(StateSnapshot expected, StateSnapshot actual) {

@@ -39,7 +39,7 @@ final class ThreeNodes {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static final int PLACES = 5;
+    private static final int MAX_NODES = 5;
 
     private final Path folder;
     private final String clusterId;
@@ -61,13 +61,13 @@ final class ThreeNodes {
     }
 
     static ThreeNodes start(Path folder) throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         return start(folder, ports, "three-nodes-" + ports.get(0), Optional.empty(), "bootstrap");
     }
 
     /** Cluster of another release, of which this folder is a checkout with a build. */
     static ThreeNodes ofRelease(Path release, Path folder) throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         ThreeNodes cluster = new ThreeNodes(folder, "three-nodes-" + ports.get(0), ports, Optional.empty());
         cluster.release = release;
         return cluster.start("bootstrap");
@@ -75,14 +75,14 @@ final class ThreeNodes {
 
     /** Cluster with TLS between nodes and for clients, with certificates of this authority. */
     static ThreeNodes withTls(Path folder, TestAuthority authority) throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         authority.writeTo(folder, "ca.crt");
         return start(folder, ports, "three-nodes-" + ports.get(0), Optional.of(authority), "bootstrap");
     }
 
     /** Cluster with TLS that takes snapshots as often as possible and exports metrics of single pools. */
     static ThreeNodes observed(Path folder, TestAuthority authority) throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         authority.writeTo(folder, "ca.crt");
         ThreeNodes cluster = new ThreeNodes(folder, "observed-" + ports.get(0), ports, Optional.of(authority));
         cluster.observed = true;
@@ -96,7 +96,7 @@ final class ThreeNodes {
 
     /** Like {@link #with}, but doesn't wait for a leader or send any request. */
     static ThreeNodes launched(Path folder, String more) throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         ThreeNodes cluster = new ThreeNodes(folder, "three-nodes-" + ports.get(0), ports, Optional.empty());
         cluster.more = more;
         cluster.launch("bootstrap");
@@ -106,7 +106,7 @@ final class ThreeNodes {
     /** Cluster with TLS and access control. Anonymous callers may read, as the test itself does. */
     static ThreeNodes guarded(Path folder, TestAuthority authority, String... rules)
             throws IOException, InterruptedException {
-        List<Integer> ports = FreePorts.draw(3 * PLACES);
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         authority.writeTo(folder, "ca.crt");
         ThreeNodes cluster = new ThreeNodes(folder, "guarded-" + ports.get(0), ports, Optional.of(authority));
         cluster.guarded = true;
@@ -124,7 +124,7 @@ final class ThreeNodes {
 
     /** Cluster that begins with a backup. */
     static ThreeNodes restored(Path folder, String clusterId, Path backup) throws IOException, InterruptedException {
-        return start(folder, FreePorts.draw(3 * PLACES), clusterId, Optional.empty(), "restore", backup.toString());
+        return start(folder, FreePorts.draw(3 * MAX_NODES), clusterId, Optional.empty(), "restore", backup.toString());
     }
 
     private static ThreeNodes start(
@@ -213,12 +213,12 @@ final class ThreeNodes {
 
     /** HTTP address of a node, started or not. */
     String http(int node) {
-        return "127.0.0.1:" + ports.get(2 * PLACES + node);
+        return "127.0.0.1:" + ports.get(2 * MAX_NODES + node);
     }
 
     /** Raft address of a node, started or not. */
     String raft(int node) {
-        return "127.0.0.1:" + ports.get(PLACES + node);
+        return "127.0.0.1:" + ports.get(MAX_NODES + node);
     }
 
     /** A joining node's configuration lists only itself. */
@@ -227,7 +227,7 @@ final class ThreeNodes {
         yaml.append("node:\n  id: n").append(node).append('\n');
         yaml.append("  data_dir: ").append(folder.resolve("n" + node)).append('\n');
         yaml.append("cluster:\n  id: ").append(clusterId).append("\n  nodes:\n");
-        for (int i = 0; i < PLACES; i++) {
+        for (int i = 0; i < MAX_NODES; i++) {
             if (node < 3 ? i < 3 : i == node) {
                 yaml.append("    - {id: n%d, raft: \"%s\", api: \"%s\"}%n".formatted(i, raft(i), api(i)));
             }

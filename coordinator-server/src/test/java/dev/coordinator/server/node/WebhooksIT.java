@@ -197,14 +197,15 @@ final class WebhooksIT {
     /** Waits until every change in the history of each pool has arrived, those of a pool in order. */
     private void awaitAllDelivered() {
         await().atMost(PATIENCE).untilAsserted(() -> {
-            Map<String, List<Long>> told = new HashMap<>();
+            Map<String, List<Long>> delivered = new HashMap<>();
             firstDeliveries()
                     .values()
-                    .forEach(change -> told.computeIfAbsent(change.get("pool").getAsString(), pool -> new ArrayList<>())
+                    .forEach(change -> delivered
+                            .computeIfAbsent(change.get("pool").getAsString(), pool -> new ArrayList<>())
                             .add(change.get("logIndex").getAsLong()));
             for (int number = 0; number < POOLS; number++) {
                 String name = pool + number;
-                assertThat(told.get(name)).as(name).isSorted();
+                assertThat(delivered.get(name)).as(name).isSorted();
                 assertThat(grants(events(), name)).isEqualTo(grants(name));
             }
         });

@@ -132,7 +132,7 @@ final class DamagedDataTest {
             }
             group.start(late);
             group.awaitEverywhere(entries);
-            assertThat(group.tape(late).events()).contains("installed");
+            assertThat(group.stateMachine(late).events()).contains("installed");
             group.stop(late);
 
             group.start(late);

@@ -117,7 +117,7 @@ final class DivergedLogTest {
             }
             start(group, B);
             awaitSameChecksums(group);
-            assertThat(group.tape(B).events()).contains("installed");
+            assertThat(group.stateMachine(B).events()).contains("installed");
 
             for (NodeId node : group.members()) {
                 group.stop(node);

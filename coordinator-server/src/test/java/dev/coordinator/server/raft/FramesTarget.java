@@ -26,7 +26,7 @@ public final class FramesTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         EmbeddedChannel connection = new EmbeddedChannel(PeerFrameCodec.decoder());
         boolean taken = false;
         try {

@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class IdentityTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         byte[] fitting = ChecksumFixer.ofLines(input);
         boolean isWhole = Arrays.equals(input, fitting);
         require(

@@ -25,7 +25,7 @@ final class InitialSnapshotTest {
                 group.start(node);
             }
             NodeId leader = group.awaitLeader();
-            assertThat(group.tape(leader).entries()).containsExactly("one", "two");
+            assertThat(group.stateMachine(leader).entries()).containsExactly("one", "two");
             assertThat(group.node(leader).status().appliedIndex()).isGreaterThanOrEqualTo(42);
 
             List<String> all = new ArrayList<>(List.of("one", "two"));

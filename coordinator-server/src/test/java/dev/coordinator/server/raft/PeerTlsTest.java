@@ -121,9 +121,9 @@ final class PeerTlsTest {
     @Test
     void nodeOfAnotherAuthorityIsRejectedEvenIfItTrustsThisOne() throws Exception {
         HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
-        ListenerTls stranger = tls(new TestAuthority("An authority").node("n2"), "n2"); // It trusts our authority.
+        ListenerTls foreign = tls(new TestAuthority("An authority").node("n2"), "n2"); // It trusts our authority.
 
-        assertRejected(client(Optional.of(stranger)), there);
+        assertRejected(client(Optional.of(foreign)), there);
         await().untilAsserted(() -> assertThat(refused).hasPositiveValue());
     }
 

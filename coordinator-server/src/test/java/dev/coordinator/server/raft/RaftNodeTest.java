@@ -42,7 +42,7 @@ final class RaftNodeTest {
     void onlyTheLeaderAppends() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
             NodeId leader = group.awaitLeader();
-            Term term = group.tape(leader).leading().orElseThrow();
+            Term term = group.stateMachine(leader).leading().orElseThrow();
 
             assertThat(group.append(group.someFollower(), term, "from a follower")
                             .outcome())
@@ -69,7 +69,10 @@ final class RaftNodeTest {
                 assertThat(follows.leader()).contains(leader);
                 assertThat(follows.term())
                         .isEqualTo(leads.term())
-                        .isEqualTo(group.tape(leader).leading().orElseThrow().number());
+                        .isEqualTo(group.stateMachine(leader)
+                                .leading()
+                                .orElseThrow()
+                                .number());
                 assertThat(follows.appliedIndex())
                         .isEqualTo(leads.appliedIndex())
                         .isGreaterThanOrEqualTo(3);
@@ -102,7 +105,7 @@ final class RaftNodeTest {
 
             NodeId successor = group.awaitLeader();
             assertThat(successor).isNotEqualTo(old);
-            assertThat(group.tape(old).events()).endsWith("lost");
+            assertThat(group.stateMachine(old).events()).endsWith("lost");
             entries.addAll(group.appendMany("after", 10));
             group.awaitEverywhere(entries);
         }
@@ -154,8 +157,8 @@ final class RaftNodeTest {
                 UnresponsivePort other = new UnresponsivePort();
                 TestGroup group = TestGroup.of(root, NO_SNAPSHOT, "a", "b", "c")) {
             Collection<NodeId> alive = group.members();
-            group.addStranger("silent", one.address());
-            group.addStranger("mute", other.address());
+            group.addUnstartedMember("silent", one.address());
+            group.addUnstartedMember("mute", other.address());
             for (NodeId node : alive) {
                 group.start(node);
             }
@@ -172,7 +175,7 @@ final class RaftNodeTest {
     void closedNodeAppendsNothing() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
             NodeId leader = group.awaitLeader();
-            Term term = group.tape(leader).leading().orElseThrow();
+            Term term = group.stateMachine(leader).leading().orElseThrow();
             RaftNode node = group.node(leader);
             group.stop(leader);
 
@@ -226,7 +229,7 @@ final class RaftNodeTest {
 
             group.start(follower);
 
-            assertThat(group.tape(follower).events()).startsWith("installed");
+            assertThat(group.stateMachine(follower).events()).startsWith("installed");
             group.awaitEverywhere(entries);
         }
     }
@@ -249,7 +252,7 @@ final class RaftNodeTest {
             group.start(follower);
 
             group.awaitEverywhere(entries);
-            assertThat(group.tape(follower).events()).contains("installed");
+            assertThat(group.stateMachine(follower).events()).contains("installed");
         }
     }
 
@@ -259,7 +262,7 @@ final class RaftNodeTest {
             List<String> entries = group.appendMany("e", 5);
             group.awaitEverywhere(entries);
             NodeId leader = group.awaitLeader();
-            Term term = group.tape(leader).leading().orElseThrow();
+            Term term = group.stateMachine(leader).leading().orElseThrow();
 
             group.append(leader, term, RecordingStateMachine.POISON);
             TestAppend after = group.append(leader, term, "after");
@@ -313,7 +316,7 @@ final class RaftNodeTest {
     }
 
     private static long timesLeading(TestGroup group, NodeId node) {
-        return group.tape(node).events().stream()
+        return group.stateMachine(node).events().stream()
                 .filter(event -> event.startsWith("gained"))
                 .count();
     }

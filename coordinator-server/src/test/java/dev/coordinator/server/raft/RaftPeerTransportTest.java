@@ -97,7 +97,7 @@ final class RaftPeerTransportTest {
     void requestOfAnotherClusterIsRejected() throws IOException {
         try (TestGroup group = twoOfThree()) {
             group.node(B).peers().serve((request, response) -> response.send(request));
-            RaftPeerTransport stranger = new RaftPeerTransport(
+            RaftPeerTransport foreign = new RaftPeerTransport(
                     "another",
                     A,
                     new PeerAddressResolver(group.rosterHolder()),
@@ -106,10 +106,10 @@ final class RaftPeerTransportTest {
                     rosterReceiver -> {});
 
             RecordingPeerCallback ending = new RecordingPeerCallback();
-            stranger.send(B, new byte[1], LONG, ending);
+            foreign.send(B, new byte[1], LONG, ending);
 
             assertThat(ending.how()).isEqualTo("not sent");
-            stranger.close();
+            foreign.close();
         }
     }
 

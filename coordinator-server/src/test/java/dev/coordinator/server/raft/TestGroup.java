@@ -95,7 +95,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** Adds a member that this group doesn't start. */
-    void addStranger(String name, HostPort address) {
+    void addUnstartedMember(String name, HostPort address) {
         members.put(new NodeId(name), address);
     }
 
@@ -124,7 +124,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** From its next start the node uses TLS. */
-    void speakTls(NodeId node, ListenerTls listener) {
+    void enableTls(NodeId node, ListenerTls listener) {
         tls.put(node, listener);
     }
 
@@ -173,7 +173,7 @@ final class TestGroup implements AutoCloseable {
         return Optional.ofNullable(running.get(node)).orElseThrow();
     }
 
-    RecordingStateMachine tape(NodeId node) {
+    RecordingStateMachine stateMachine(NodeId node) {
         return Optional.ofNullable(recordingStateMachines.get(node)).orElseThrow();
     }
 
@@ -194,7 +194,7 @@ final class TestGroup implements AutoCloseable {
 
     private Optional<NodeId> agreedLeader() {
         List<NodeId> leading = running.keySet().stream()
-                .filter(node -> tape(node).leading().isPresent())
+                .filter(node -> stateMachine(node).leading().isPresent())
                 .toList();
         boolean agreed = leading.size() == 1
                 && running.values().stream()
@@ -218,13 +218,13 @@ final class TestGroup implements AutoCloseable {
 
     TestAppend appendToLeader(String entry) {
         NodeId leader = awaitLeader();
-        return append(leader, tape(leader).leading().orElseThrow(), entry);
+        return append(leader, stateMachine(leader).leading().orElseThrow(), entry);
     }
 
     /** Appends {@code count} entries through the leader and waits for all; returns them in order. */
     List<String> appendMany(String prefix, int count) {
         NodeId leader = awaitLeader();
-        Term term = tape(leader).leading().orElseThrow();
+        Term term = stateMachine(leader).leading().orElseThrow();
         List<String> entries = new ArrayList<>();
         List<TestAppend> testAppends = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -242,7 +242,8 @@ final class TestGroup implements AutoCloseable {
     void awaitEverywhere(List<String> entries) {
         running.keySet()
                 .forEach(node -> await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThat(tape(node).entries()).isEqualTo(entries)));
+                        .untilAsserted(
+                                () -> assertThat(stateMachine(node).entries()).isEqualTo(entries)));
     }
 
     @Override

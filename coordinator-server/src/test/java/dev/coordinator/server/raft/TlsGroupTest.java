@@ -39,7 +39,7 @@ final class TlsGroupTest {
         for (NodeId node : group.members()) {
             authority.node(node.value()).writeTo(folder, node.value());
             listeners.put(node, open(node.value()));
-            group.speakTls(node, listeners.get(node));
+            group.enableTls(node, listeners.get(node));
         }
     }
 
@@ -75,20 +75,21 @@ final class TlsGroupTest {
     @Test
     void nodeOfAnotherAuthorityIsNotPartOfTheGroup() throws Exception {
         NodeId foreign = new NodeId("c");
-        TestAuthority stranger = new TestAuthority("An authority");
-        stranger.writeTo(folder, "ca.crt");
-        stranger.node("c").writeTo(folder, "c");
-        group.speakTls(foreign, open("c"));
+        TestAuthority otherAuthority = new TestAuthority("An authority");
+        otherAuthority.writeTo(folder, "ca.crt");
+        otherAuthority.node("c").writeTo(folder, "c");
+        group.enableTls(foreign, open("c"));
         for (NodeId node : group.members()) {
             group.start(node);
         }
 
         await().atMost(TestGroup.TIMEOUT)
                 .until(() -> Stream.of("a", "b")
-                        .anyMatch(node -> group.tape(new NodeId(node)).leading().isPresent()));
+                        .anyMatch(node ->
+                                group.stateMachine(new NodeId(node)).leading().isPresent()));
 
         assertThat(group.node(foreign).status().leader()).isEmpty();
-        assertThat(group.tape(foreign).entries()).isEmpty();
+        assertThat(group.stateMachine(foreign).entries()).isEmpty();
     }
 
     private ListenerTls open(String name) throws Exception {

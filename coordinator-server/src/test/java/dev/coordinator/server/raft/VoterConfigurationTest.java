@@ -38,7 +38,7 @@ final class VoterConfigurationTest {
     @TempDir
     Path root;
 
-    private final Map<NodeId, RosterHolder> books = new HashMap<>();
+    private final Map<NodeId, RosterHolder> rosterHolders = new HashMap<>();
 
     @Test
     void newNodeReceivesTheLogAndThenVotes() throws IOException {
@@ -71,9 +71,10 @@ final class VoterConfigurationTest {
                 entries.addAll(group.appendMany("due" + round + "-", 1));
                 await().atMost(TestGroup.TIMEOUT).until(() -> !snapshots(group).equals(before));
             }
-            group.addStranger("d", TestGroup.freeAddress());
+            group.addUnstartedMember("d", TestGroup.freeAddress());
             ClusterMember fourth = memberOf(group, D, group.makeJoining(D));
-            books.values()
+            rosterHolders
+                    .values()
                     .forEach(rosterHolder -> rosterHolder.replicated(
                             RosterHistory.of(rosterHolder.current().with(fourth.withState(MemberState.JOINING)))));
             group.start(D, new RosterHolder(new Roster(0, List.of(fourth))));
@@ -99,9 +100,10 @@ final class VoterConfigurationTest {
     @Test
     void unreachableNodeDoesNotBecomeAVoter() throws IOException {
         try (TestGroup group = three()) {
-            group.addStranger("d", TestGroup.freeAddress());
+            group.addUnstartedMember("d", TestGroup.freeAddress());
             ClusterMember absent = memberOf(group, D, new StorageId(5));
-            books.values()
+            rosterHolders
+                    .values()
                     .forEach(rosterHolder -> rosterHolder.replicated(
                             RosterHistory.of(rosterHolder.current().with(absent.withState(MemberState.JOINING)))));
             group.awaitLeader();
@@ -127,12 +129,12 @@ final class VoterConfigurationTest {
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> !voters(group).reachable().contains(wiped));
             assertThat(group.node(wiped).isAwaitingJoin()).isTrue();
-            assertThat(group.tape(wiped).entries()).isEmpty();
+            assertThat(group.stateMachine(wiped).entries()).isEmpty();
 
             ClusterMember old = memberOf(group, wiped, StorageId.FIRST);
             ClusterMember restarted = memberOf(group, wiped, fresh);
             assertThat(outcome(done -> leader(group).removeVoter(old, done))).isEmpty();
-            books.values().forEach(rosterHolder -> {
+            rosterHolders.values().forEach(rosterHolder -> {
                 Roster without = rosterHolder.current().without(wiped);
                 rosterHolder.replicated(RosterHistory.of(without));
                 rosterHolder.replicated(RosterHistory.of(without.with(restarted)));
@@ -143,7 +145,8 @@ final class VoterConfigurationTest {
             assertThat(voters(group).storageIds()).containsEntry(wiped, fresh).hasSize(3);
             entries.addAll(more);
             await().atMost(TestGroup.TIMEOUT)
-                    .untilAsserted(() -> assertThat(group.tape(wiped).entries()).isEqualTo(entries));
+                    .untilAsserted(() ->
+                            assertThat(group.stateMachine(wiped).entries()).isEqualTo(entries));
         }
     }
 
@@ -153,9 +156,10 @@ final class VoterConfigurationTest {
             List<String> entries = group.appendMany("e", 5);
             NodeId mover = group.someFollower();
             group.stop(mover);
-            group.addStranger(mover.value(), TestGroup.freeAddress());
+            group.addUnstartedMember(mover.value(), TestGroup.freeAddress());
             ClusterMember moved = memberOf(group, mover, StorageId.FIRST);
-            books.values()
+            rosterHolders
+                    .values()
                     .forEach(rosterHolder -> rosterHolder.replicated(
                             RosterHistory.of(rosterHolder.current().with(moved))));
             entries.addAll(group.appendMany("f", 5));
@@ -181,7 +185,7 @@ final class VoterConfigurationTest {
 
             assertThat(leaderOf(group)).isEqualTo(leader);
             assertThat(voters(group).storageIds()).hasSize(2).doesNotContainKey(removed);
-            assertThat(group.tape(leader).entries()).isEqualTo(entries);
+            assertThat(group.stateMachine(leader).entries()).isEqualTo(entries);
         }
     }
 
@@ -215,7 +219,7 @@ final class VoterConfigurationTest {
     }
 
     private RosterHolder rosterHolderOf(NodeId node) {
-        return Optional.ofNullable(books.get(node)).orElseThrow();
+        return Optional.ofNullable(rosterHolders.get(node)).orElseThrow();
     }
 
     private TestGroup three() throws IOException {
@@ -225,7 +229,7 @@ final class VoterConfigurationTest {
     private TestGroup three(long snapshotEntries) throws IOException {
         TestGroup group = TestGroup.of(root, snapshotEntries, "a", "b", "c");
         for (NodeId node : group.members()) {
-            books.put(node, group.rosterHolder());
+            rosterHolders.put(node, group.rosterHolder());
             group.start(node, rosterHolderOf(node));
         }
         group.awaitLeader();
@@ -234,12 +238,14 @@ final class VoterConfigurationTest {
 
     /** Starts a node and adds it to the others' rosters. */
     private ClusterMember joining(TestGroup group, NodeId node) throws IOException {
-        group.addStranger(node.value(), TestGroup.freeAddress());
+        group.addUnstartedMember(node.value(), TestGroup.freeAddress());
         ClusterMember clusterMember = memberOf(group, node, group.makeJoining(node));
-        books.values()
+        rosterHolders
+                .values()
                 .forEach(rosterHolder -> rosterHolder.replicated(
                         RosterHistory.of(rosterHolder.current().with(clusterMember.withState(MemberState.JOINING)))));
-        books.put(node, new RosterHolder(books.values().iterator().next().current()));
+        rosterHolders.put(
+                node, new RosterHolder(rosterHolders.values().iterator().next().current()));
         group.start(node, rosterHolderOf(node));
         return clusterMember;
     }

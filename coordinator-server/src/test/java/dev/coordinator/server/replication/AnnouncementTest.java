@@ -45,7 +45,10 @@ final class AnnouncementTest {
         assertThat(announcement.logIndex()).isEqualTo(leader.log.committed().size());
     }
 
-    /** It may act as primary for as long as it believes in a lease that was given away. */
+    /**
+     * Without a notification it would act as primary until its local lease ends, although another instance has the
+     * lease.
+     */
     @Test
     void deposedHolderIsNotifiedTogetherWithItsSuccessor() {
         holdersWithASuccessor(1);
@@ -117,7 +120,7 @@ final class AnnouncementTest {
 
         leader.log.commitAll(leader.replica);
 
-        // Tick of a new leader, rules of a new cluster, the barrier, the empty group that publishes its commit, the
+        // Tick of a new leader, rules of a new cluster, the barrier, the empty entry that publishes its commit, the
         // renewal.
         assertThat(leader.log.committed()).hasSize(5);
     }

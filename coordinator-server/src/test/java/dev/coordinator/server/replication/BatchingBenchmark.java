@@ -43,18 +43,18 @@ public class BatchingBenchmark {
                 .mapToObj(i -> new QuotaKey("10.0.0." + i % senders))
                 .toList();
         pipelineFixture.barrier();
-        renewalIsGrouped(answers);
+        renewalIsBatched(answers);
         if (LogEntryCodec.decode(pipelineFixture.log.entries().get(0))
                         .commands()
                         .size()
                 != RENEWALS) {
-            throw new IllegalStateException("they are not one group");
+            throw new IllegalStateException("they are not one batch");
         }
     }
 
     @Benchmark
     @OperationsPerInvocation(RENEWALS)
-    public void renewalIsGrouped(Blackhole answers) {
+    public void renewalIsBatched(Blackhole answers) {
         CommandCallback commandCallback = new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {

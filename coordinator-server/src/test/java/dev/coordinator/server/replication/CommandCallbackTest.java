@@ -63,9 +63,9 @@ final class CommandCallbackTest {
         failed.log.fail(AppendFailure.BUSY);
         failed.callbackExecutor.drain();
 
-        PipelineFixture stranded = PipelineFixture.following();
-        stranded.submit(new Command.Barrier(), new Calls(() -> submitElsewhere(stranded)));
-        stranded.callbackExecutor.drain();
+        PipelineFixture withoutLeader = PipelineFixture.following();
+        withoutLeader.submit(new Command.Barrier(), new Calls(() -> submitElsewhere(withoutLeader)));
+        withoutLeader.callbackExecutor.drain();
 
         PipelineFixture overloaded = PipelineFixture.leading(new AdmissionPolicy(1, 1 << 20));
         overloaded.barrier();
@@ -94,7 +94,7 @@ final class CommandCallbackTest {
         other.start();
         try {
             if (!through.await(10, TimeUnit.SECONDS)) {
-                throw new AssertionError("a completion was called under a lock");
+                throw new AssertionError("a callback was called under a lock");
             }
         } catch (InterruptedException e) {
             throw new AssertionError(e);
@@ -158,8 +158,8 @@ final class CommandCallbackTest {
             Interleaving run = new Interleaving(seed);
             run.run();
             run.settle();
-            for (RecordingCommandCallback recordingCompletion : run.recordingCompletions) {
-                assertThat(recordingCompletion.calls).as("seed %d", seed).hasSize(1);
+            for (RecordingCommandCallback callback : run.callbacks) {
+                assertThat(callback.calls).as("seed %d", seed).hasSize(1);
             }
             assertThat(run.pipelineFixture.commandPipeline.pendingCommands())
                     .as("seed %d", seed)
@@ -172,7 +172,7 @@ final class CommandCallbackTest {
 
     private static final class Interleaving {
         final PipelineFixture pipelineFixture = PipelineFixture.following();
-        final List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
+        final List<RecordingCommandCallback> callbacks = new ArrayList<>();
         private final Random random;
         private boolean leads;
         private long term = 1;
@@ -191,7 +191,7 @@ final class CommandCallbackTest {
                     case 3 -> pipelineFixture.callbackExecutor.drain();
                     case 4, 5 -> deliver();
                     case 6 -> reply();
-                    default -> recordingCompletions.add(pipelineFixture.submit(anyCommand()));
+                    default -> callbacks.add(pipelineFixture.submit(anyCommand()));
                 }
             }
         }
@@ -270,7 +270,7 @@ final class CommandCallbackTest {
 
     private static CommandCallback throwing() {
         return new Calls(() -> {
-            throw new IllegalStateException("a completion that throws");
+            throw new IllegalStateException("a callback that throws");
         });
     }
 

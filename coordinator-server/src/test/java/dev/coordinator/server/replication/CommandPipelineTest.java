@@ -38,18 +38,18 @@ final class CommandPipelineTest {
         FakeLog.Appended first = pipelineFixture.log.take();
         assertThat(first.term).isEqualTo(new Term(3));
         assertThat(LogEntryCodec.decode(first.entry).commands()).isEmpty();
-        assertThat(pipelineFixture.stampOf(first.entry)).isZero();
+        assertThat(pipelineFixture.timestampOf(first.entry)).isZero();
     }
 
     @Test
     void idleNodeAppendsACommandAtOnce() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
 
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
 
         assertThat(commands(pipelineFixture)).containsExactly(1);
         pipelineFixture.log.commit(pipelineFixture.replica);
-        assertThat(recordingCompletion.calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callback.calls).containsExactly(CommandResult.BARRIER_PASSED);
     }
 
     @Test
@@ -86,12 +86,12 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
         pipelineFixture.clock.advanceMillis(400);
-        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::stampOf))
+        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::timestampOf))
                 .containsOnly(0L);
 
         pipelineFixture.log.commit(pipelineFixture.replica);
 
-        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::stampOf))
+        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::timestampOf))
                 .containsExactly(400L);
     }
 
@@ -107,7 +107,7 @@ final class CommandPipelineTest {
         }
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 
-        assertThat(pipelineFixture.log.committed().stream().map(pipelineFixture::stampOf))
+        assertThat(pipelineFixture.log.committed().stream().map(pipelineFixture::timestampOf))
                 .isSorted();
     }
 
@@ -153,24 +153,24 @@ final class CommandPipelineTest {
 
     private static void assertFailure(AppendFailure failure, CommandFailure expected) {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
 
         pipelineFixture.log.fail(failure);
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(expected);
+        assertThat(callback.calls).containsExactly(expected);
         assertThat(pipelineFixture.log.waiting()).isZero();
     }
 
     @Test
     void failedBatchFreesItsPlaceInTheWindow() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
 
         pipelineFixture.log.fail(AppendFailure.BUSY);
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandFailure.OVERLOADED);
+        assertThat(callbacks.get(0).calls).containsExactly(CommandFailure.OVERLOADED);
         assertThat(commands(pipelineFixture)).containsExactly(1);
     }
 
@@ -178,10 +178,10 @@ final class CommandPipelineTest {
     void withoutALeaderACommandFailsAtOnce() {
         PipelineFixture pipelineFixture = PipelineFixture.following();
 
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
         assertThat(CommandFailure.NO_LEADER.isRetrySafe()).isTrue();
     }
 
@@ -190,27 +190,27 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.following();
         pipelineFixture.log.is(LogStatus.RaftRole.LEADER);
 
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
         assertThat(pipelineFixture.log.waiting()).isZero();
     }
 
     @Test
     void lostLeadershipFailsWaitingCommandsButNotBatchesInFlight() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletions.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
+        assertThat(callbacks.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
                 .containsExactly(CommandFailure.NO_LEADER);
-        assertThat(recordingCompletions.get(0).calls).isEmpty();
+        assertThat(callbacks.get(0).calls).isEmpty();
         pipelineFixture.log.commit(pipelineFixture.replica);
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callbacks.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
         assertThat(pipelineFixture.log.waiting()).isZero();
     }
 
@@ -246,14 +246,14 @@ final class CommandPipelineTest {
     @Test
     void timeAdvancesAfterLeadershipIsResumedInTheSameTerm() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
 
         pipelineFixture.replica.leadershipGained(new Term(1));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callbacks.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
         pipelineFixture.commandPipeline.appendTick();
         assertThat(commands(pipelineFixture)).containsExactly(0);
     }
@@ -275,7 +275,7 @@ final class CommandPipelineTest {
 
         pipelineFixture.commandPipeline.appendTick();
 
-        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::stampOf))
+        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::timestampOf))
                 .containsExactly(950L);
     }
 
@@ -300,14 +300,14 @@ final class CommandPipelineTest {
     void slowQuorumIsNotTakenForALostCallback() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         RecordingCommandCallback slow = pipelineFixture.barrier();
-        RecordingCommandCallback gathered = pipelineFixture.barrier();
+        RecordingCommandCallback queued = pipelineFixture.barrier();
 
         tick(pipelineFixture, 3 * InFlightBatches.OVERDUE_CHECKS);
         assertThat(commands(pipelineFixture)).containsExactly(1, 0, 0, 0);
         pipelineFixture.log.commitAll(pipelineFixture.replica);
 
         assertThat(slow.calls).containsExactly(CommandResult.BARRIER_PASSED);
-        assertThat(gathered.calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(queued.calls).containsExactly(CommandResult.BARRIER_PASSED);
     }
 
     /** Its callbacks run on a thread that may be busy. */
@@ -360,7 +360,7 @@ final class CommandPipelineTest {
         pipelineFixture.commandPipeline.connect(pipelineFixture.log, pipelineFixture.peers, pipelineFixture);
 
         assertThat(pipelineFixture.log.waiting()).isPositive();
-        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::stampOf))
+        assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::timestampOf))
                 .containsOnly(100L);
         pipelineFixture.log.commitAll(pipelineFixture.replica);
         assertThat(early.calls).containsExactly(CommandResult.BARRIER_PASSED);

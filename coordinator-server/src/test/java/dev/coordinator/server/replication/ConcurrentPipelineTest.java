@@ -105,11 +105,11 @@ final class ConcurrentPipelineTest {
         }
     }
 
-    /** Limits the commands in flight to what the log can process; also detects lost completions. */
+    /** Limits the commands in flight to what the log can process; also detects lost callbacks. */
     private void awaitRoom() {
         try {
             if (!room.tryAcquire(20, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("completions were lost");
+                throw new IllegalStateException("callbacks were lost");
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

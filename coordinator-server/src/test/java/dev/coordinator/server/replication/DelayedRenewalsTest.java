@@ -23,16 +23,14 @@ final class DelayedRenewalsTest {
 
     @Test
     void delayedRenewalsWaitForTheNextTick() {
-        List<RecordingCommandCallback> recordingCompletions = List.of(submitDelayed(leader), submitDelayed(leader));
+        List<RecordingCommandCallback> callbacks = List.of(submitDelayed(leader), submitDelayed(leader));
         assertThat(leader.log.waiting()).isZero();
 
         leader.commandPipeline.tick();
 
         assertThat(commands()).containsExactly(2);
         leader.log.commitAll(leader.replica);
-        assertThat(recordingCompletions)
-                .allSatisfy(recordingCompletion ->
-                        assertThat(recordingCompletion.calls).hasSize(1));
+        assertThat(callbacks).allSatisfy(callback -> assertThat(callback.calls).hasSize(1));
     }
 
     @Test
@@ -51,13 +49,13 @@ final class DelayedRenewalsTest {
 
     @Test
     void withoutALeaderTheNextTickFailsThem() {
-        RecordingCommandCallback recordingCompletion = submitDelayed(follower);
-        assertThat(recordingCompletion.calls).isEmpty();
+        RecordingCommandCallback callback = submitDelayed(follower);
+        assertThat(callback.calls).isEmpty();
 
         follower.commandPipeline.tick();
         follower.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
     }
 
     @Test
@@ -98,9 +96,9 @@ final class DelayedRenewalsTest {
     }
 
     private static RecordingCommandCallback submitDelayed(PipelineFixture pipelineFixture) {
-        RecordingCommandCallback recordingCompletion = new RecordingCommandCallback();
-        pipelineFixture.commandPipeline.submit(new QuotaKey("a caller"), RENEWAL, false, recordingCompletion);
-        return recordingCompletion;
+        RecordingCommandCallback callback = new RecordingCommandCallback();
+        pipelineFixture.commandPipeline.submit(new QuotaKey("a caller"), RENEWAL, false, callback);
+        return callback;
     }
 
     private List<Integer> commands() {

@@ -75,8 +75,8 @@ public final class FakeLog implements ReplicatedLog {
         return waiting.remove();
     }
 
-    /** Commits the oldest waiting entry: to its author with its proposal, to others without. */
-    public void commit(ReplicatedStateMachine author, ReplicatedStateMachine... others) {
+    /** Commits the oldest waiting entry: to its proposer with its proposal, to others without. */
+    public void commit(ReplicatedStateMachine proposer, ReplicatedStateMachine... others) {
         Appended oldest;
         long index;
         synchronized (this) {
@@ -84,16 +84,16 @@ public final class FakeLog implements ReplicatedLog {
             committed.add(oldest.entry);
             index = committed.size();
         }
-        author.apply(index, oldest.entry, Optional.of(oldest.proposal));
+        proposer.apply(index, oldest.entry, Optional.of(oldest.proposal));
         for (ReplicatedStateMachine other : others) {
             other.apply(index, oldest.entry, Optional.empty());
         }
     }
 
     /** Commits until no entry waits. */
-    public void commitAll(ReplicatedStateMachine author, ReplicatedStateMachine... others) {
+    public void commitAll(ReplicatedStateMachine proposer, ReplicatedStateMachine... others) {
         while (waiting() > 0) {
-            commit(author, others);
+            commit(proposer, others);
         }
     }
 

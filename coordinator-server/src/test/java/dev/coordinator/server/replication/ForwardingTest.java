@@ -86,13 +86,13 @@ final class ForwardingTest {
     }
 
     private void assertFailure(Consumer<PeerTransport.PeerCallback> how, CommandFailure commandFailure) {
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
 
         how.accept(pipelineFixture.peers.sent.remove().reply);
         pipelineFixture.callbackExecutor.drain();
         pipelineFixture.commandPipeline.tick();
 
-        assertThat(recordingCompletion.calls).containsExactly(commandFailure);
+        assertThat(callback.calls).containsExactly(commandFailure);
         assertThat(pipelineFixture.peers.sent).as("is never sent again").isEmpty();
         assertThat(pipelineFixture.commandPipeline.pendingCommands()).isZero();
         assertThat(pipelineFixture.commandPipeline.pendingBytes()).isZero();
@@ -100,7 +100,7 @@ final class ForwardingTest {
 
     @Test
     void newLeaderIsNotDelayedByRequestsToTheDeadOne() {
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
 
         pipelineFixture.log.follows("b", 2);
@@ -109,7 +109,7 @@ final class ForwardingTest {
         assertThat(pipelineFixture.peers.sent).hasSize(1);
         assertThat(pipelineFixture.peers.sent.getLast().to).isEqualTo(new NodeId("b"));
         respond(decided(1));
-        assertThat(recordingCompletions.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
+        assertThat(callbacks.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
                 .containsExactly(CommandResult.BARRIER_PASSED);
     }
 
@@ -126,30 +126,30 @@ final class ForwardingTest {
 
     @Test
     void outcomeIsUnknownOnceAnotherNodeLeadsAndALateResponseIsIgnored() {
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         PeerTransport.PeerCallback late = pipelineFixture.peers.sent.remove().reply;
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
-        assertThat(recordingCompletion.calls).as("while no leader is known").isEmpty();
+        assertThat(callback.calls).as("while no leader is known").isEmpty();
         pipelineFixture.log.follows("b", 2);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+        assertThat(callback.calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
         assertThat(pipelineFixture.peers.sent).as("is never sent again").isEmpty();
         late.responded(decided(1));
         pipelineFixture.callbackExecutor.drain();
-        assertThat(recordingCompletion.calls).hasSize(1);
+        assertThat(callback.calls).hasSize(1);
         assertThat(pipelineFixture.commandPipeline.pendingCommands()).isZero();
         assertThat(pipelineFixture.commandPipeline.pendingBytes()).isZero();
     }
 
     @Test
     void outcomeIsUnknownOnceThisNodeLeads() {
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
         pipelineFixture.commandPipeline.leadershipGained(
@@ -157,12 +157,12 @@ final class ForwardingTest {
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+        assertThat(callback.calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
     void leaderThatTransfersLeadershipStillAnswersReceivedRequests() {
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         PeerTransport.PeerCallback reply = pipelineFixture.peers.sent.remove().reply;
 
         pipelineFixture.log.follows("b", 2);
@@ -171,12 +171,12 @@ final class ForwardingTest {
         reply.responded(decided(1));
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callback.calls).containsExactly(CommandResult.BARRIER_PASSED);
     }
 
     @Test
     void reelectedLeaderStillAnswers() {
-        RecordingCommandCallback recordingCompletion = pipelineFixture.barrier();
+        RecordingCommandCallback callback = pipelineFixture.barrier();
         pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
 
         pipelineFixture.log.follows("a", 3);
@@ -184,37 +184,37 @@ final class ForwardingTest {
         pipelineFixture.callbackExecutor.drain();
         respond(decided(1));
 
-        assertThat(recordingCompletion.calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callback.calls).containsExactly(CommandResult.BARRIER_PASSED);
     }
 
     @Test
     void responseLostByTheTransportDelaysNothingForEver() {
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
 
         pipelineFixture.clock.advanceMillis(2 * CommandPipeline.FORWARD_TIMEOUT.toMillis() + 1);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+        assertThat(callbacks.get(0).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
         assertThat(pipelineFixture.peers.sent).hasSize(1);
     }
 
     @Test
     void partialResponseIsDeliveredAndTheRestFetched() {
-        List<RecordingCommandCallback> recordingCompletions = forwardThree();
+        List<RecordingCommandCallback> callbacks = forwardThree();
 
         respond(part(1, 9));
 
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
-        assertThat(recordingCompletions.get(1).calls).isEmpty();
+        assertThat(callbacks.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(callbacks.get(1).calls).isEmpty();
         assertThat(PeerMessageCodec.decode(pipelineFixture.peers.sent.getLast().request))
                 .isEqualTo(new PeerMessage.Fetch(9, 1));
         respond(part(1, 9));
         assertThat(PeerMessageCodec.decode(pipelineFixture.peers.sent.getLast().request))
                 .isEqualTo(new PeerMessage.Fetch(9, 2));
         respond(part(1, 0));
-        recordingCompletions.forEach(each -> assertThat(each.calls).containsExactly(CommandResult.BARRIER_PASSED));
+        callbacks.forEach(each -> assertThat(each.calls).containsExactly(CommandResult.BARRIER_PASSED));
         assertThat(pipelineFixture.commandPipeline.pendingCommands()).isZero();
     }
 
@@ -228,15 +228,15 @@ final class ForwardingTest {
                 reply -> reply.responded(part(2, 9)),
                 reply -> reply.responded(part(3, 0)),
                 reply -> reply.responded(part(0, 9)))) {
-            List<RecordingCommandCallback> recordingCompletions = forwardThree();
+            List<RecordingCommandCallback> callbacks = forwardThree();
             respond(part(1, 9));
 
             how.accept(pipelineFixture.peers.sent.remove().reply);
             pipelineFixture.callbackExecutor.drain();
 
-            assertThat(recordingCompletions.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
-            assertThat(recordingCompletions.get(1).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
-            assertThat(recordingCompletions.get(2).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+            assertThat(callbacks.get(0).calls).containsExactly(CommandResult.BARRIER_PASSED);
+            assertThat(callbacks.get(1).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+            assertThat(callbacks.get(2).calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
             assertThat(pipelineFixture.peers.sent).isEmpty();
             assertThat(pipelineFixture.commandPipeline.pendingCommands()).isZero();
         }
@@ -245,10 +245,10 @@ final class ForwardingTest {
     /** In one batch. */
     private List<RecordingCommandCallback> forwardThree() {
         pipelineFixture.barrier();
-        List<RecordingCommandCallback> recordingCompletions =
+        List<RecordingCommandCallback> callbacks =
                 List.of(pipelineFixture.barrier(), pipelineFixture.barrier(), pipelineFixture.barrier());
         respond(decided(1));
-        return recordingCompletions;
+        return callbacks;
     }
 
     private static byte[] part(int decisions, long continuation) {
@@ -277,15 +277,15 @@ final class ForwardingTest {
 
     @Test
     void waitingCommandsFailWhenThereIsNoLeader() {
-        List<RecordingCommandCallback> recordingCompletions = pipelineFixture.fillWindow();
+        List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 
-        assertThat(recordingCompletions.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
+        assertThat(callbacks.get(CommandPipeline.MAX_IN_FLIGHT_BATCHES).calls)
                 .containsExactly(CommandFailure.NO_LEADER);
-        assertThat(recordingCompletions.get(0).calls).isEmpty();
+        assertThat(callbacks.get(0).calls).isEmpty();
     }
 
     /** However slow the threads that run the callbacks are. */
@@ -293,15 +293,15 @@ final class ForwardingTest {
     void pendingFailureCallbacksAreLimited() {
         PipelineFixture small = new PipelineFixture(new AdmissionPolicy(20, 1 << 20));
         small.commandPipeline.connect(small.log, small.peers, small);
-        List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
+        List<RecordingCommandCallback> callbacks = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            recordingCompletions.add(small.submit(PipelineFixture.renewal(new ReportedEpoch.Claimed(1))));
+            callbacks.add(small.submit(PipelineFixture.renewal(new ReportedEpoch.Claimed(1))));
         }
 
         assertThat(small.callbackExecutor.size()).isEqualTo(20);
-        assertThat(recordingCompletions.get(99).calls).containsExactly(CommandFailure.OVERLOADED);
+        assertThat(callbacks.get(99).calls).containsExactly(CommandFailure.OVERLOADED);
         small.callbackExecutor.drain();
-        assertThat(recordingCompletions.get(0).calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(callbacks.get(0).calls).containsExactly(CommandFailure.NO_LEADER);
         assertThat(small.commandPipeline.pendingCommands()).isZero();
     }
 

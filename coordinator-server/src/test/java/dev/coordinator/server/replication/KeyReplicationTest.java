@@ -35,7 +35,7 @@ final class KeyReplicationTest {
 
         assertThat(leader.keys.ring().keys()).extracting(PublishedKey::proposed).containsExactly(KEY);
         assertThat(follower.keys.ring()).isEqualTo(leader.keys.ring());
-        assertThat(follower.image()).isEqualTo(leader.image());
+        assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test
@@ -51,10 +51,10 @@ final class KeyReplicationTest {
         leader.commandPipeline.proposeKeyUpdate(new KeyUpdate.Proposed(KEY), UpdateCallback.IGNORED);
         leader.log.commitAll(leader.replica);
 
-        follower.replica.installSnapshot(9, new ByteArrayInputStream(leader.image()));
+        follower.replica.installSnapshot(9, new ByteArrayInputStream(leader.snapshot()));
 
         assertThat(follower.keys.ring().keys()).isNotEmpty();
-        assertThat(follower.image()).isEqualTo(leader.image());
+        assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test

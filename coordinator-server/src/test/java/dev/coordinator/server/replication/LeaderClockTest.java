@@ -101,13 +101,13 @@ final class LeaderClockTest {
         private final Random random;
         private final FakeClock monotonic;
         private final LeaderClock clock;
-        private final Deque<Long> onTheirWay = new ArrayDeque<>();
+        private final Deque<Long> inFlight = new ArrayDeque<>();
         private long applied;
         private long last;
         /** Cluster time after everything in flight is applied. */
         private long reached;
         /** Largest lead of the clock over a stamp so far, in nanoseconds. */
-        private long mostLead = Long.MIN_VALUE / 2;
+        private long maxLead = Long.MIN_VALUE / 2;
 
         Run(long seed) {
             this.seed = seed;
@@ -131,11 +131,11 @@ final class LeaderClockTest {
 
         /** Entries in flight are applied first, or lost; or applied later, if the node led in the same term before. */
         private void lead() {
-            while (!onTheirWay.isEmpty() && random.nextBoolean()) {
+            while (!inFlight.isEmpty() && random.nextBoolean()) {
                 apply();
             }
             if (random.nextBoolean()) {
-                onTheirWay.clear();
+                inFlight.clear();
                 reached = applied;
             }
             last = applied;
@@ -143,8 +143,8 @@ final class LeaderClockTest {
         }
 
         private void apply() {
-            if (!onTheirWay.isEmpty()) {
-                applied = Math.max(applied, onTheirWay.remove());
+            if (!inFlight.isEmpty()) {
+                applied = Math.max(applied, inFlight.remove());
             }
         }
 
@@ -156,10 +156,10 @@ final class LeaderClockTest {
             // Equivalent: since every earlier stamp, cluster time advanced by no more than the elapsed time. Rounding
             // down hides less than a millisecond.
             long lead = now - reached * 1_000_000;
-            assertThat(lead).as("seed %d", seed).isGreaterThan(mostLead - 1_000_000);
-            mostLead = Math.max(mostLead, lead);
+            assertThat(lead).as("seed %d", seed).isGreaterThan(maxLead - 1_000_000);
+            maxLead = Math.max(maxLead, lead);
             last = stamp;
-            onTheirWay.add(stamp);
+            inFlight.add(stamp);
         }
     }
 }

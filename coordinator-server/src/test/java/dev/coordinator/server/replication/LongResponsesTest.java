@@ -120,7 +120,7 @@ final class LongResponsesTest {
     }
 
     private void allAreAnswered(List<Command> commands) {
-        List<RecordingCommandCallback> recordingCompletions =
+        List<RecordingCommandCallback> callbacks =
                 commands.stream().map(follower::submit).toList();
         for (int turn = 0; turn < 100 && !follower.peers.sent.isEmpty(); turn++) {
             FakePeers.Sent sent = follower.peers.sent.remove();
@@ -135,7 +135,7 @@ final class LongResponsesTest {
             follower.callbackExecutor.drain();
         }
 
-        assertThat(recordingCompletions).allSatisfy(each -> {
+        assertThat(callbacks).allSatisfy(each -> {
             assertThat(each.calls).hasSize(1);
             CommandResult.CheckInResult checkInResult = (CommandResult.CheckInResult) each.calls.get(0);
             if (!checkInResult.pool().value().equals("neighbour")) {

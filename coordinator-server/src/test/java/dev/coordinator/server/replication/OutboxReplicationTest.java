@@ -54,7 +54,7 @@ final class OutboxReplicationTest {
 
         assertThat(leader.outbox.snapshot().events()).isEmpty();
         assertThat(follower.outbox.snapshot()).isEqualTo(leader.outbox.snapshot());
-        assertThat(follower.image()).isEqualTo(leader.image());
+        assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test
@@ -63,11 +63,11 @@ final class OutboxReplicationTest {
         leader.submit(PipelineFixture.checkIn("p", "a"));
         leader.log.commitAll(leader.replica);
 
-        follower.replica.installSnapshot(9, new ByteArrayInputStream(leader.image()));
+        follower.replica.installSnapshot(9, new ByteArrayInputStream(leader.snapshot()));
 
         assertThat(follower.outbox.snapshot().events()).isNotEmpty();
         assertThat(follower.outbox.snapshot()).isEqualTo(leader.outbox.snapshot());
-        assertThat(follower.image()).isEqualTo(leader.image());
+        assertThat(follower.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test

@@ -76,9 +76,9 @@ final class PipelineFixture implements ChangeListener {
 
     /** Submits for a new caller each time, which has its whole share of the queue. */
     RecordingCommandCallback submit(Command command) {
-        RecordingCommandCallback recordingCompletion = new RecordingCommandCallback();
-        submit(command, recordingCompletion);
-        return recordingCompletion;
+        RecordingCommandCallback callback = new RecordingCommandCallback();
+        submit(command, callback);
+        return callback;
     }
 
     void submit(Command command, CommandCallback commandCallback) {
@@ -91,11 +91,11 @@ final class PipelineFixture implements ChangeListener {
 
     /** Submits until the window is full and one command waits. */
     List<RecordingCommandCallback> fillWindow() {
-        List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
+        List<RecordingCommandCallback> callbacks = new ArrayList<>();
         for (int i = 0; i <= CommandPipeline.MAX_IN_FLIGHT_BATCHES; i++) {
-            recordingCompletions.add(barrier());
+            callbacks.add(barrier());
         }
-        return recordingCompletions;
+        return callbacks;
     }
 
     /** Next time at which something changes without a command. */
@@ -103,14 +103,14 @@ final class PipelineFixture implements ChangeListener {
         return replica.query(LeaseStateMachine::nextDue).result();
     }
 
-    long stampOf(byte[] entry) {
+    long timestampOf(byte[] entry) {
         return LogEntryCodec.decode(entry).entryTimestamp().time().millis();
     }
 
-    byte[] image() throws IOException {
+    byte[] snapshot() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (SnapshotSource image = replica.snapshot()) {
-            image.writeTo(out);
+        try (SnapshotSource snapshot = replica.snapshot()) {
+            snapshot.writeTo(out);
         }
         return out.toByteArray();
     }

@@ -98,7 +98,7 @@ final class ReplicaReaderTest {
         follower.peers.sent.remove().reply.responded(decided(7));
         follower.callbackExecutor.drain();
 
-        follower.replica.installSnapshot(7, new ByteArrayInputStream(leader.image()));
+        follower.replica.installSnapshot(7, new ByteArrayInputStream(leader.snapshot()));
         queryExecutor.drain();
 
         assertThat(read.calls).containsExactly(0);

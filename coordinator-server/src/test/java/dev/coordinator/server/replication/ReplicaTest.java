@@ -57,13 +57,13 @@ final class ReplicaTest {
             }
 
             PipelineFixture third = new PipelineFixture(PipelineFixture.PLENTY);
-            third.replica.installSnapshot(leader.log.committed().size(), new ByteArrayInputStream(second.image()));
+            third.replica.installSnapshot(leader.log.committed().size(), new ByteArrayInputStream(second.snapshot()));
             for (int step = 0; step < 60; step++) {
                 run(random, leader, second, third);
             }
 
-            assertThat(second.image()).as("seed %d", seed).isEqualTo(leader.image());
-            assertThat(third.image()).as("seed %d", seed).isEqualTo(leader.image());
+            assertThat(second.snapshot()).as("seed %d", seed).isEqualTo(leader.snapshot());
+            assertThat(third.snapshot()).as("seed %d", seed).isEqualTo(leader.snapshot());
             assertThat(second.changes).as("seed %d", seed).isEqualTo(leader.changes.subList(0, second.changes.size()));
             assertThat(third.replaced).hasSize(1);
             assertThat(second.due()).as("seed %d", seed).isEqualTo(leader.due());
@@ -129,14 +129,14 @@ final class ReplicaTest {
         for (int step = 0; step < 200; step++) {
             leader.clock.advanceMillis(random.nextInt(2_000));
             LeaseStateMachine twin = twin(leader);
-            List<RecordingCommandCallback> recordingCompletions = new ArrayList<>();
-            recordingCompletions.add(leader.submit(anyCommand(random)));
+            List<RecordingCommandCallback> callbacks = new ArrayList<>();
+            callbacks.add(leader.submit(anyCommand(random)));
 
             LogEntry logEntry = LogEntryCodec.decode(leader.log.entries().get(0));
             leader.log.commit(leader.replica);
 
             List<CommandResult> decoded = twin.apply(logEntry.entryTimestamp(), logEntry.commands(), change -> {});
-            assertThat(recordingCompletions.get(0).calls).isEqualTo(decoded);
+            assertThat(callbacks.get(0).calls).isEqualTo(decoded);
             ForwardResponse sent = new ForwardResponse.Completed(1, decoded);
             assertThat(ForwardResponseCodec.decode(ForwardResponseCodec.encode(sent)))
                     .isEqualTo(sent);
@@ -146,7 +146,7 @@ final class ReplicaTest {
 
     private static LeaseStateMachine twin(PipelineFixture pipelineFixture) {
         try {
-            return LeaseStateMachine.from(SnapshotCodec.read(new ByteArrayInputStream(pipelineFixture.image()))
+            return LeaseStateMachine.from(SnapshotCodec.read(new ByteArrayInputStream(pipelineFixture.snapshot()))
                     .state());
         } catch (IOException e) {
             throw new IllegalStateException(e);
@@ -158,7 +158,7 @@ final class ReplicaTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
-        byte[] before = pipelineFixture.image();
+        byte[] before = pipelineFixture.snapshot();
         int changes = pipelineFixture.changes.size();
         long index = pipelineFixture.replica.appliedIndex().index();
         byte[] good = LogEntryCodec.encode(new RandomValues(3).group());
@@ -168,7 +168,7 @@ final class ReplicaTest {
                     .isThrownBy(() -> pipelineFixture.replica.apply(index + 1, bad, Optional.empty()));
         }
 
-        assertThat(pipelineFixture.image()).isEqualTo(before);
+        assertThat(pipelineFixture.snapshot()).isEqualTo(before);
         assertThat(pipelineFixture.changes).hasSize(changes);
         assertThat(pipelineFixture.replica.appliedIndex().index()).isEqualTo(index);
     }
@@ -180,18 +180,18 @@ final class ReplicaTest {
             pipelineFixture.submit(PipelineFixture.checkIn(pool, "a"));
         }
         pipelineFixture.log.commitAll(pipelineFixture.replica);
-        byte[] expected = pipelineFixture.image();
+        byte[] expected = pipelineFixture.snapshot();
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (SnapshotSource image = pipelineFixture.replica.snapshot()) {
+        try (SnapshotSource snapshot = pipelineFixture.replica.snapshot()) {
             pipelineFixture.submit(PipelineFixture.checkIn("q", "b"));
             pipelineFixture.submit(PipelineFixture.checkIn("new", "a"));
             pipelineFixture.log.commitAll(pipelineFixture.replica);
-            image.writeTo(out);
+            snapshot.writeTo(out);
         }
 
         assertThat(out.toByteArray()).isEqualTo(expected);
-        assertThat(pipelineFixture.image()).isNotEqualTo(expected);
+        assertThat(pipelineFixture.snapshot()).isNotEqualTo(expected);
     }
 
     @Test
@@ -199,21 +199,21 @@ final class ReplicaTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
-        byte[] before = pipelineFixture.image();
+        byte[] before = pipelineFixture.snapshot();
         byte[] damaged = before.clone();
         damaged[damaged.length / 2] ^= 1;
 
         assertThatExceptionOfType(DecodingException.class)
                 .isThrownBy(() -> pipelineFixture.replica.installSnapshot(99, new ByteArrayInputStream(damaged)));
 
-        assertThat(pipelineFixture.image()).isEqualTo(before);
+        assertThat(pipelineFixture.snapshot()).isEqualTo(before);
         assertThat(pipelineFixture.replaced).isEmpty();
     }
 
     @Test
-    void imageKeepsItsMomentHoweverLateItIsWritten() throws IOException {
+    void snapshotKeepsItsStateHoweverLateItIsWritten() throws IOException {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        byte[] before = pipelineFixture.image();
+        byte[] before = pipelineFixture.snapshot();
         SnapshotSource taken = pipelineFixture.replica.snapshot();
         pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
@@ -221,7 +221,7 @@ final class ReplicaTest {
 
         taken.writeTo(out);
 
-        assertThat(out.toByteArray()).isEqualTo(before).isNotEqualTo(pipelineFixture.image());
+        assertThat(out.toByteArray()).isEqualTo(before).isNotEqualTo(pipelineFixture.snapshot());
     }
 
     @Test
@@ -231,16 +231,16 @@ final class ReplicaTest {
         old.submit(PipelineFixture.checkIn("p", "a"));
         old.log.commitAll(old.replica);
         PipelineFixture pipelineFixture = PipelineFixture.following();
-        pipelineFixture.replica.installSnapshot(7, new ByteArrayInputStream(old.image()));
+        pipelineFixture.replica.installSnapshot(7, new ByteArrayInputStream(old.snapshot()));
 
         pipelineFixture.replica.leadershipGained(new Term(9));
         pipelineFixture.clock.advanceMillis(10);
         pipelineFixture.barrier();
 
-        assertThat(pipelineFixture.stampOf(pipelineFixture.log.entries().get(0)))
+        assertThat(pipelineFixture.timestampOf(pipelineFixture.log.entries().get(0)))
                 .isEqualTo(1_500);
         pipelineFixture.log.commit(pipelineFixture.replica);
-        assertThat(pipelineFixture.stampOf(pipelineFixture.log.entries().get(0)))
+        assertThat(pipelineFixture.timestampOf(pipelineFixture.log.entries().get(0)))
                 .isEqualTo(1_510);
         assertThat(pipelineFixture.due()).isPresent().isEqualTo(old.due());
         assertThat(pipelineFixture.due().get()).isNotEqualTo(ClusterTime.NEVER);

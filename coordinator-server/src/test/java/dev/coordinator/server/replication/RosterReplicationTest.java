@@ -88,10 +88,10 @@ final class RosterReplicationTest {
         leader.log.commitAll(leader.replica);
         PipelineFixture joining = PipelineFixture.following();
 
-        joining.replica.installSnapshot(9, new ByteArrayInputStream(leader.image()));
+        joining.replica.installSnapshot(9, new ByteArrayInputStream(leader.snapshot()));
 
         assertThat(joining.rosterHolder.replicated()).isEqualTo(FIRST);
-        assertThat(joining.image()).isEqualTo(leader.image());
+        assertThat(joining.snapshot()).isEqualTo(leader.snapshot());
     }
 
     @Test
@@ -114,7 +114,7 @@ final class RosterReplicationTest {
                 .isEqualTo(new RosterHistory(SECOND, List.of(new RecordedChange(2, wall, added))))
                 .isEqualTo(follower.rosterHolder.history());
         PipelineFixture joining = PipelineFixture.following();
-        joining.replica.installSnapshot(9, new ByteArrayInputStream(leader.image()));
+        joining.replica.installSnapshot(9, new ByteArrayInputStream(leader.snapshot()));
         assertThat(joining.rosterHolder.history()).isEqualTo(leader.rosterHolder.history());
     }
 
@@ -134,14 +134,12 @@ final class RosterReplicationTest {
     @Test
     void commandsAreAppendedBesideIt() {
         PipelineFixture leader = PipelineFixture.leading();
-        List<RecordingCommandCallback> recordingCompletions = leader.fillWindow();
+        List<RecordingCommandCallback> callbacks = leader.fillWindow();
 
         leader.commandPipeline.proposeRoster(RosterUpdate.first(FIRST), recordingCallback());
         leader.log.commitAll(leader.replica);
 
-        assertThat(recordingCompletions)
-                .allMatch(
-                        recordingCompletion -> recordingCompletion.calls.equals(List.of(CommandResult.BARRIER_PASSED)));
+        assertThat(callbacks).allMatch(callback -> callback.calls.equals(List.of(CommandResult.BARRIER_PASSED)));
         assertThat(leader.log.committed().stream()
                         .map(LogEntryCodec::decode)
                         .filter(logEntry -> logEntry.roster().isPresent())

@@ -23,7 +23,7 @@ public final class FencingKeysTarget implements FuzzTarget {
     }
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         VerificationKeys keys = VerificationKeys.from(() -> new String(input, StandardCharsets.UTF_8));
         try {
             FencingVerifier.of(FixedSigner.CLUSTER, FixedSigner.AUDIENCE, keys).verify(FixedSigner.POOL, token);

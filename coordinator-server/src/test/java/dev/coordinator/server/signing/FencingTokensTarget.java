@@ -19,10 +19,10 @@ public final class FencingTokensTarget implements FuzzTarget {
             FencingVerifier.of(FixedSigner.CLUSTER, FixedSigner.AUDIENCE, VerificationKeys.from(FixedSigner::keys));
 
     @Override
-    public boolean takes(byte[] input) throws IOException {
+    public boolean accepts(byte[] input) throws IOException {
         try {
             FencingToken token = verifier.verify(FixedSigner.POOL, new String(input, StandardCharsets.ISO_8859_1));
-            require(token.epoch() == FixedSigner.EPOCH, "an epoch is believed that was never signed");
+            require(token.epoch() == FixedSigner.EPOCH, "an epoch is accepted that was never signed");
             return true;
         } catch (TokenRefusedException refused) {
             return false;

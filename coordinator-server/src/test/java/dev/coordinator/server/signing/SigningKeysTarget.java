@@ -11,7 +11,7 @@ import java.util.List;
 public final class SigningKeysTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         String line = new String(input, StandardCharsets.US_ASCII);
         try {
             SigningKey key = SigningKey.parse(line);

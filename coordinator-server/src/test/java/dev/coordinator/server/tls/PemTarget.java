@@ -21,11 +21,11 @@ public final class PemTarget implements FuzzTarget {
     private static final String END = "\n-----END PRIVATE KEY-----\n";
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         String text = new String(input, StandardCharsets.US_ASCII);
         String key = text.startsWith(BEGIN) ? text : BEGIN + text + END;
-        boolean isKey = takes(() -> PemParser.parsePrivateKey(FILE, key, Set.of("EC")));
-        return takes(() -> PemParser.parseCertificates(FILE, text)) || isKey;
+        boolean isKey = accepts(() -> PemParser.parsePrivateKey(FILE, key, Set.of("EC")));
+        return accepts(() -> PemParser.parseCertificates(FILE, text)) || isKey;
     }
 
     @FunctionalInterface
@@ -33,7 +33,7 @@ public final class PemTarget implements FuzzTarget {
         Object read() throws ConfigurationException;
     }
 
-    private static boolean takes(Reader reader) {
+    private static boolean accepts(Reader reader) {
         try {
             reader.read();
             return true;

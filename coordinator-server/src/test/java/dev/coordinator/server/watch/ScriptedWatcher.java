@@ -14,11 +14,11 @@ import java.util.Optional;
 final class ScriptedWatcher implements Watcher {
 
     /** A requested page. */
-    record Asked(Optional<PoolName> after, PageReader reader) {}
+    record PageRequest(Optional<PoolName> after, PageReader reader) {}
 
     private final List<String> received = new ArrayList<>();
     private final List<String> cursors = new ArrayList<>();
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<PageRequest> asked = new ArrayList<>();
     private boolean isReady = true;
     private int left = Integer.MAX_VALUE;
 
@@ -52,8 +52,8 @@ final class ScriptedWatcher implements Watcher {
     }
 
     @Override
-    public synchronized void read(Optional<PoolName> after, int most, PageReader reader) {
-        asked.add(new Asked(after, reader));
+    public synchronized void read(Optional<PoolName> after, int max, PageReader reader) {
+        asked.add(new PageRequest(after, reader));
     }
 
     @Override
@@ -68,8 +68,8 @@ final class ScriptedWatcher implements Watcher {
 
     /** Supplies the next requested page; waits for the request. */
     Optional<PoolName> page(long logIndex, List<PoolView> pools) {
-        await().until(() -> !isUnasked());
-        Asked next;
+        await().until(() -> !hasNoPageRequest());
+        PageRequest next;
         synchronized (this) {
             next = asked.remove(0);
         }
@@ -77,7 +77,7 @@ final class ScriptedWatcher implements Watcher {
         return next.after();
     }
 
-    private synchronized boolean isUnasked() {
+    private synchronized boolean hasNoPageRequest() {
         return asked.isEmpty();
     }
 

@@ -57,7 +57,7 @@ final class AtLeastOnceTest {
         void run() {
             for (int i = 0; i < STEPS; i++) {
                 step();
-                assertThat(dispatcherFixture.underWay.size() - former).isLessThanOrEqualTo(MAX_IN_FLIGHT);
+                assertThat(dispatcherFixture.inFlight.size() - former).isLessThanOrEqualTo(MAX_IN_FLIGHT);
             }
             for (int i = 0;
                     i < STEPS * 10
@@ -77,7 +77,7 @@ final class AtLeastOnceTest {
                     if (random.nextInt(6) == 0) {
                         leaders++;
                         dispatcherFixture.webhookDispatcher.stop();
-                        former = dispatcherFixture.underWay.size();
+                        former = dispatcherFixture.inFlight.size();
                         dispatcherFixture.webhookDispatcher = dispatcherFixture.another();
                         dispatcherFixture.lead();
                     }
@@ -93,10 +93,10 @@ final class AtLeastOnceTest {
         }
 
         private void respond(int status) {
-            if (!dispatcherFixture.underWay.isEmpty()) {
-                int chosen = random.nextInt(dispatcherFixture.underWay.size());
+            if (!dispatcherFixture.inFlight.isEmpty()) {
+                int chosen = random.nextInt(dispatcherFixture.inFlight.size());
                 former -= chosen < former ? 1 : 0;
-                DispatcherFixture.Sent sent = dispatcherFixture.underWay.remove(chosen);
+                DispatcherFixture.Sent sent = dispatcherFixture.inFlight.remove(chosen);
                 failures += status == 200 ? 0 : 1;
                 if (status == 200 && arrived.add(sent.body())) {
                     String body = sent.body();

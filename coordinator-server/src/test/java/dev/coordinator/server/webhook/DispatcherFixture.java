@@ -50,7 +50,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     }
 
     final Outbox outbox;
-    final List<Sent> underWay = new ArrayList<>();
+    final List<Sent> inFlight = new ArrayList<>();
     final List<String> sent = new ArrayList<>();
     final List<String> metered = new ArrayList<>();
     final WebhookSettings settings;
@@ -144,7 +144,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
 
     /** Names of requests in progress. */
     List<String> open() {
-        return underWay.stream().map(Sent::body).toList();
+        return inFlight.stream().map(Sent::body).toList();
     }
 
     void respond(String body, int status) {
@@ -152,18 +152,18 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     }
 
     void respond(String body, DeliveryResult deliveryResult) {
-        Sent found = underWay.stream()
+        Sent found = inFlight.stream()
                 .filter(each -> each.body().equals(body))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(body + " is not among " + open()));
-        underWay.remove(found);
+        inFlight.remove(found);
         found.callback().accept(deliveryResult);
     }
 
     /** Answers requests in progress and those that follow, up to this number. */
-    void respondToAll(int status, int most) {
-        for (int i = 0; i < most && !underWay.isEmpty(); i++) {
-            respond(underWay.get(0).body(), status);
+    void respondToAll(int status, int max) {
+        for (int i = 0; i < max && !inFlight.isEmpty(); i++) {
+            respond(inFlight.get(0).body(), status);
         }
     }
 
@@ -195,7 +195,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     @Override
     public void send(WebhookMessage webhookMessage, Consumer<DeliveryResult> callback) {
         sent.add(webhookMessage.body());
-        underWay.add(new Sent(webhookMessage, callback));
+        inFlight.add(new Sent(webhookMessage, callback));
     }
 
     @Override

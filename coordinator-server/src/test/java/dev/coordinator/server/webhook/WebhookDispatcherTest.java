@@ -274,13 +274,13 @@ final class WebhookDispatcherTest {
     void idsAreUniquePerClusterAndWebhookAndStableAcrossRetries() {
         DispatcherFixture dispatcherFixture = DispatcherFixture.leading(1);
         dispatcherFixture.decide("a");
-        String first = dispatcherFixture.underWay.get(0).webhookMessage().id();
+        String first = dispatcherFixture.inFlight.get(0).webhookMessage().id();
         dispatcherFixture.respond("a@2-0", 500);
         dispatcherFixture.advance(LONG);
 
         assertThat(List.of(
                         first,
-                        dispatcherFixture.underWay.get(0).webhookMessage().id()))
+                        dispatcherFixture.inFlight.get(0).webhookMessage().id()))
                 .containsExactly("c1-pager-2-0", "c1-pager-2-0");
     }
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
 public final class BackupTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) throws IOException {
+    public boolean accepts(byte[] input) throws IOException {
         Optional<LoadedBackup> asItIs = read(input);
         Optional<LoadedBackup> fitting = read(ChecksumFixer.ofBackup(input, BackupFile.MAGIC.length));
         require(asItIs.isEmpty() || asItIs.equals(fitting), "a backup is read whose checksums don't match");
@@ -47,7 +47,7 @@ public final class BackupTarget implements FuzzTarget {
                     "c1", new NodeId("n1"), BackupMetadata.BackupOrigin.QUORUM, 42 + seed, 3, 1_800_000_000_000L, "1");
             BackupFile.write(
                     file,
-                    new Backup(backupMetadata, new RandomValues(seed).image().state()));
+                    new Backup(backupMetadata, new RandomValues(seed).snapshot().state()));
             seeds.add(Files.readAllBytes(file));
             Files.delete(file);
         }

@@ -10,7 +10,7 @@ import java.util.List;
 /** Parser of a check-in, clause by clause. */
 final class ScenarioCheckIn {
 
-    private final ScenarioInstance speaker;
+    private final ScenarioInstance sender;
     private final List<IncarnationId> supersedes = new ArrayList<>();
     private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
     private RenewalHandle renewalHandle;
@@ -21,16 +21,16 @@ final class ScenarioCheckIn {
     private long nonce;
     private long seq = -1;
 
-    ScenarioCheckIn(ScenarioInstance speaker) {
-        this.speaker = speaker;
-        this.renewalHandle = speaker.handle();
+    ScenarioCheckIn(ScenarioInstance sender) {
+        this.sender = sender;
+        this.renewalHandle = sender.handle();
     }
 
     void byHandle(long number) {
         renewalHandle = new RenewalHandle(number);
     }
 
-    void says(TokenReader clause) {
+    void parseClause(TokenReader clause) {
         if (!parseAttempt(clause) && !parseAttributes(clause)) {
             throw clause.unknown();
         }
@@ -41,7 +41,7 @@ final class ScenarioCheckIn {
         if (clause.accept("holding")) {
             reportedEpoch = ScenarioRoles.holding(clause);
         } else if (clause.accept("seq")) {
-            seq = speaker.seq(clause.number("a sequence number"));
+            seq = sender.seq(clause.number("a sequence number"));
         } else if (clause.accept("answer", "lost")) {
             answerLost = true;
         } else {
@@ -55,20 +55,20 @@ final class ScenarioCheckIn {
         if (clause.accept("releasing")) {
             release = true;
         } else if (clause.accept("electable")) {
-            speaker.instanceAttributes = speaker.instanceAttributes.withElectable(true, "");
+            sender.instanceAttributes = sender.instanceAttributes.withElectable(true, "");
         } else if (clause.accept("unelectable")) {
-            speaker.instanceAttributes =
-                    speaker.instanceAttributes.withElectable(false, clause.accept("because") ? clause.rest() : "");
+            sender.instanceAttributes =
+                    sender.instanceAttributes.withElectable(false, clause.accept("because") ? clause.rest() : "");
         } else if (clause.accept("priority")) {
-            speaker.instanceAttributes = speaker.instanceAttributes.withPriority((int) clause.number("a priority"));
+            sender.instanceAttributes = sender.instanceAttributes.withPriority((int) clause.number("a priority"));
         } else if (clause.accept("address")) {
-            speaker.instanceAttributes = speaker.instanceAttributes.withAddress(clause.take("an address"));
+            sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {
             do {
                 supersedes.add(ScenarioRoles.run(clause, clause.take("a run")));
             } while (!clause.isAtEnd());
         } else if (clause.accept("echoing")) {
-            nonce = clause.accept("its", "nonce") ? speaker.nonce() : clause.number("a nonce");
+            nonce = clause.accept("its", "nonce") ? sender.nonce() : clause.number("a nonce");
         } else if (clause.accept("making", "no", "pool")) {
             mayCreatePool = false;
         } else {
@@ -83,13 +83,13 @@ final class ScenarioCheckIn {
 
     Command checkIn() {
         return new Command.CheckIn(
-                speaker.pool,
-                speaker.id,
-                speaker.run,
+                sender.pool,
+                sender.id,
+                sender.run,
                 supersedes,
                 nonce,
-                seq < 0 ? speaker.nextSeq() : seq,
-                speaker.instanceAttributes,
+                seq < 0 ? sender.nextSeq() : seq,
+                sender.instanceAttributes,
                 reportedEpoch,
                 release,
                 mayCreatePool);
@@ -99,6 +99,6 @@ final class ScenarioCheckIn {
         if (!isPartial) {
             throw tokenReader.complaint("a renewal says what it holds and its number only");
         }
-        return new Command.Renewal(renewalHandle, seq < 0 ? speaker.nextSeq() : seq, reportedEpoch);
+        return new Command.Renewal(renewalHandle, seq < 0 ? sender.nextSeq() : seq, reportedEpoch);
     }
 }

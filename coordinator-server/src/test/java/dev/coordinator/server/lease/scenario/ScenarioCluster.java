@@ -37,7 +37,7 @@ final class ScenarioCluster {
         assertThat(steady.nextDue().orElse(ClusterTime.NEVER)).isGreaterThan(steady.time());
         if (outcome.commandResults().stream().allMatch(CommandResult.Rejected.class::isInstance)) {
             idle.apply(scenarioEntry.entryTimestamp(), List.of(), change -> {});
-            assertThat(idle.snapshot()).as("what is refused changes nothing").isEqualTo(snapshot);
+            assertThat(idle.snapshot()).as("a rejection changes nothing").isEqualTo(snapshot);
         }
         return outcome;
     }

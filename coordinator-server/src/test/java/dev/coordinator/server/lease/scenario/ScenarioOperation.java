@@ -107,13 +107,13 @@ final class ScenarioOperation {
 
         private static final OptionalLong NONE = OptionalLong.empty();
         private static final OptionalInt ZERO = OptionalInt.empty();
-        private static final Optional<Boolean> UNSAID = Optional.empty();
+        private static final Optional<Boolean> UNSET = Optional.empty();
 
         static SettingsOverrides of(TokenReader clause) {
             SettingsOverrides change;
             if (clause.accept("candidates")) {
                 OptionalInt candidates = OptionalInt.of((int) clause.number("how many"));
-                change = new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, candidates, NONE, NONE, UNSAID, NONE);
+                change = new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, candidates, NONE, NONE, UNSET, NONE);
             } else if (clause.accept("failback", "on")) {
                 change = new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, Optional.of(true), NONE);
             } else if (clause.accept("failback", "off")) {
@@ -128,28 +128,28 @@ final class ScenarioOperation {
 
         private static SettingsOverrides time(TokenReader clause) {
             if (clause.accept("interval")) {
-                return new SettingsOverrides(span(clause), NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSAID, NONE);
+                return new SettingsOverrides(span(clause), NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
             }
             if (clause.accept("ttl")) {
-                return new SettingsOverrides(NONE, span(clause), NONE, NONE, NONE, ZERO, NONE, NONE, UNSAID, NONE);
+                return new SettingsOverrides(NONE, span(clause), NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
             }
             if (clause.accept("margin")) {
-                return new SettingsOverrides(NONE, NONE, span(clause), NONE, NONE, ZERO, NONE, NONE, UNSAID, NONE);
+                return new SettingsOverrides(NONE, NONE, span(clause), NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
             }
             if (clause.accept("retention")) {
-                return new SettingsOverrides(NONE, NONE, NONE, span(clause), NONE, ZERO, NONE, NONE, UNSAID, NONE);
+                return new SettingsOverrides(NONE, NONE, NONE, span(clause), NONE, ZERO, NONE, NONE, UNSET, NONE);
             }
             if (clause.accept("flap", "window")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, span(clause), ZERO, NONE, NONE, UNSAID, NONE);
+                return new SettingsOverrides(NONE, NONE, NONE, NONE, span(clause), ZERO, NONE, NONE, UNSET, NONE);
             }
             if (clause.accept("wait")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, span(clause), NONE, UNSAID, NONE);
+                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, span(clause), NONE, UNSET, NONE);
             }
             if (clause.accept("drain", "timeout")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, span(clause), UNSAID, NONE);
+                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, span(clause), UNSET, NONE);
             }
             if (clause.accept("hold", "down")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSAID, span(clause));
+                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, span(clause));
             }
             throw clause.unknown();
         }

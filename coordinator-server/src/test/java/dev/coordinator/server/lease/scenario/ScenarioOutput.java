@@ -29,21 +29,21 @@ final class ScenarioOutput {
 
     private ScenarioOutput() {}
 
-    static String decision(String who, CommandResult commandResult) {
+    static String result(String senderName, CommandResult commandResult) {
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-            return who + ": " + answer(checkInResult);
+            return senderName + ": " + answer(checkInResult);
         }
         if (commandResult instanceof CommandResult.Left left) {
-            return who + ": has left"
+            return senderName + ": has left"
                     + left.ended()
                             .map(leaseEpoch -> ", ending epoch " + leaseEpoch)
                             .orElse("");
         }
         if (commandResult instanceof CommandResult.SettingsApplied settings) {
-            return who + ": in force: " + settings(settings.settings());
+            return senderName + ": in force: " + settings(settings.settings());
         }
         if (commandResult instanceof CommandResult.OperationAccepted operationAccepted) {
-            return who + ": done; "
+            return senderName + ": done; "
                     + operationAccepted.primary().map(id -> "primary " + id).orElse("no primary")
                     + operationAccepted.successor().map(id -> ", then " + id).orElse("")
                     + (operationAccepted.withinMillis().isPresent()
@@ -53,9 +53,9 @@ final class ScenarioOutput {
                             : "");
         }
         if (commandResult instanceof CommandResult.Rejected rejected) {
-            return who + ": refused (" + words(rejected.reason()) + "): " + refusal(rejected.violations());
+            return senderName + ": refused (" + words(rejected.reason()) + "): " + refusal(rejected.violations());
         }
-        return who + ": " + words(commandResult.getClass().getSimpleName());
+        return senderName + ": " + words(commandResult.getClass().getSimpleName());
     }
 
     static String refusal(List<Violation> violations) {

@@ -21,10 +21,10 @@ final class ScenarioRoles {
     /**
      * A command of a scenario.
      *
-     * @param who the sender
+     * @param senderName the sender
      * @param receiver the receiver of the response, if there is one
      */
-    record Line(String who, Command command, Optional<ScenarioInstance> receiver) {}
+    record Line(String senderName, Command command, Optional<ScenarioInstance> receiver) {}
 
     Line line(LinePosition linePosition, String text) {
         List<TokenReader> clauses = new ArrayList<>();
@@ -38,39 +38,37 @@ final class ScenarioRoles {
                     ScenarioOperation.command(pool(first), first, clauses.subList(1, clauses.size())),
                     Optional.empty());
         }
-        ScenarioInstance speaker = process(first);
+        ScenarioInstance sender = process(first);
         if (first.accept("leaves")) {
             return new Line(
-                    speaker.toString(),
-                    leave(speaker, first, clauses.subList(1, clauses.size())),
-                    Optional.of(speaker));
+                    sender.toString(), leave(sender, first, clauses.subList(1, clauses.size())), Optional.of(sender));
         }
         boolean inFull = first.accept("checks", "in");
         if (!inFull && !first.accept("renews")) {
             throw first.unknown();
         }
-        ScenarioCheckIn scenarioCheckIn = new ScenarioCheckIn(speaker);
+        ScenarioCheckIn scenarioCheckIn = new ScenarioCheckIn(sender);
         if (!inFull && first.accept("by", "handle")) {
             scenarioCheckIn.byHandle(first.number("a handle"));
         }
         first.end();
-        clauses.subList(1, clauses.size()).forEach(scenarioCheckIn::says);
+        clauses.subList(1, clauses.size()).forEach(scenarioCheckIn::parseClause);
         Command command = inFull ? scenarioCheckIn.checkIn() : scenarioCheckIn.renewal(first);
         return new Line(
-                speaker.toString(), command, scenarioCheckIn.isAnswerLost() ? Optional.empty() : Optional.of(speaker));
+                sender.toString(), command, scenarioCheckIn.isAnswerLost() ? Optional.empty() : Optional.of(sender));
     }
 
-    private static Command leave(ScenarioInstance speaker, TokenReader first, List<TokenReader> clauses) {
+    private static Command leave(ScenarioInstance sender, TokenReader first, List<TokenReader> clauses) {
         first.end();
-        long seq = speaker.run.isBare() ? 0 : -1;
+        long seq = sender.run.isBare() ? 0 : -1;
         for (TokenReader clause : clauses) {
             if (!clause.accept("seq")) {
                 throw clause.unknown();
             }
-            seq = speaker.seq(clause.number("a sequence number"));
+            seq = sender.seq(clause.number("a sequence number"));
             clause.end();
         }
-        return new Command.Leave(speaker.pool, speaker.id, speaker.run, seq < 0 ? speaker.nextSeq() : seq);
+        return new Command.Leave(sender.pool, sender.id, sender.run, seq < 0 ? sender.nextSeq() : seq);
     }
 
     private ScenarioInstance process(TokenReader tokenReader) {

@@ -150,25 +150,25 @@ final class ScenarioRunner {
         return lines;
     }
 
-    private List<String> applied(long stampMillis, List<ScenarioRoles.Line> output) {
+    private List<String> applied(long timestampMillis, List<ScenarioRoles.Line> requests) {
         ScenarioEntry scenarioEntry = new ScenarioEntry(
-                new EntryTimestamp(new ClusterTime(stampMillis), now),
-                output.stream().map(ScenarioRoles.Line::command).toList());
+                new EntryTimestamp(new ClusterTime(timestampMillis), now),
+                requests.stream().map(ScenarioRoles.Line::command).toList());
         ScenarioCluster.Outcome outcome = scenarioCluster.apply(scenarioEntry);
         observer.onEntry(this, scenarioEntry, outcome);
         List<String> lines = new ArrayList<>();
-        for (int i = 0; i < output.size(); i++) {
+        for (int i = 0; i < requests.size(); i++) {
             CommandResult commandResult = outcome.commandResults().get(i);
             if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-                output.get(i).receiver().ifPresent(speaker -> speaker.receive(checkInResult));
+                requests.get(i).receiver().ifPresent(receiver -> receiver.receive(checkInResult));
             }
-            lines.add(ScenarioOutput.decision(output.get(i).who(), commandResult));
+            lines.add(ScenarioOutput.result(requests.get(i).senderName(), commandResult));
         }
         for (Change change : outcome.changes()) {
             assertThat(change.wallMillis()).isEqualTo(now);
             lines.add("! " + ScenarioOutput.change(change));
         }
-        lines.addAll(leaseStates(outcome, output.isEmpty()));
+        lines.addAll(leaseStates(outcome, requests.isEmpty()));
         return lines;
     }
 

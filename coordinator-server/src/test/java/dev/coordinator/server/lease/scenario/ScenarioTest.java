@@ -22,13 +22,13 @@ final class ScenarioTest {
     private static final int MIN = 40;
 
     @TestFactory
-    Stream<DynamicTest> stories() {
+    Stream<DynamicTest> scenarios() {
         return ScenarioFile.filesIn(ScenarioFile.FOLDER).stream()
                 .map(file -> DynamicTest.dynamicTest(
-                        file.getFileName().toString(), file.toUri(), () -> comesOutAsWritten(file)));
+                        file.getFileName().toString(), file.toUri(), () -> assertOutcomesAsWritten(file)));
     }
 
-    private static void comesOutAsWritten(Path file) throws IOException {
+    private static void assertOutcomesAsWritten(Path file) throws IOException {
         ScenarioFile written = ScenarioFile.read(file);
         ScenarioFile played = new ScenarioRunner((scenarioRunner, scenarioEntry, outcome) -> {}).play(written);
         if (Boolean.getBoolean("scenarios.rewrite")) {
@@ -45,7 +45,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void thereAreManyStoriesEachWithItsOwnNumberAndTitle() {
+    void scenariosHaveUniqueNumbersAndTitles() {
         Set<String> numbers = new HashSet<>();
         Set<String> titles = new HashSet<>();
         for (Path file : ScenarioFile.filesIn(ScenarioFile.FOLDER)) {

@@ -81,16 +81,16 @@ final class CodecRoundTripTest {
     }
 
     @Test
-    void imageIsDecodedToTheSameValueAndEncodedToTheSameBytes() throws IOException {
+    void snapshotIsDecodedToTheSameValueAndEncodedToTheSameBytes() throws IOException {
         for (long seed = 0; seed < SEEDS; seed++) {
-            ReplicaSnapshot replicaSnapshot = new RandomValues(seed).image();
+            ReplicaSnapshot replicaSnapshot = new RandomValues(seed).snapshot();
 
             byte[] bytes = written(replicaSnapshot);
             ReplicaSnapshot read = SnapshotCodec.read(new ByteArrayInputStream(bytes));
 
             assertThat(read).as("seed %d", seed).isEqualTo(replicaSnapshot);
             assertThat(written(read)).as("seed %d", seed).isEqualTo(bytes);
-            assertThat(written(new RandomValues(seed).image()))
+            assertThat(written(new RandomValues(seed).snapshot()))
                     .as("seed %d", seed)
                     .isEqualTo(bytes);
         }
@@ -119,8 +119,8 @@ final class CodecRoundTripTest {
         Set<Object> seen = new HashSet<>();
         LongStream.range(0, SEEDS).forEach(seed -> {
             note(seen, new RandomValues(seed).group());
-            note(seen, new RandomValues(seed).image().nodes());
-            note(seen, new RandomValues(seed).image().state());
+            note(seen, new RandomValues(seed).snapshot().nodes());
+            note(seen, new RandomValues(seed).snapshot().state());
             note(seen, new RandomCommandResults(seed).decided());
         });
 
@@ -164,8 +164,8 @@ final class CodecRoundTripTest {
         }
     }
 
-    private static void note(Set<Object> seen, StateSnapshot image) {
-        for (PoolSnapshot pool : image.pools()) {
+    private static void note(Set<Object> seen, StateSnapshot snapshot) {
+        for (PoolSnapshot pool : snapshot.pools()) {
             seen.add(pool.leaseState().getClass());
             if (pool.leaseState() instanceof LeaseState.Draining draining) {
                 seen.add(draining.cause());

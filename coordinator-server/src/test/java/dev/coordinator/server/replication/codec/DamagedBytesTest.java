@@ -44,13 +44,13 @@ import org.junit.jupiter.api.Test;
 /** Damaged and unknown bytes are rejected as a whole: no part is skipped or guessed. */
 final class DamagedBytesTest {
 
-    private final byte[] image = written(new RandomValues(7).image());
+    private final byte[] snapshot = written(new RandomValues(7).snapshot());
 
     @Test
-    void imageWithOneChangedByteIsRejected() {
-        for (int at = 0; at < image.length; at++) {
+    void snapshotWithOneChangedByteIsRejected() {
+        for (int at = 0; at < snapshot.length; at++) {
             for (int change : new int[] {1, 0xFF}) {
-                byte[] damaged = image.clone();
+                byte[] damaged = snapshot.clone();
                 damaged[at] ^= (byte) change;
 
                 assertRejected(damaged, "byte %d changed by %d".formatted(at, change));
@@ -59,15 +59,15 @@ final class DamagedBytesTest {
     }
 
     @Test
-    void truncatedImageIsRejected() {
-        for (int length = 0; length < image.length; length++) {
-            assertRejected(Arrays.copyOf(image, length), "cut to %d".formatted(length));
+    void truncatedSnapshotIsRejected() {
+        for (int length = 0; length < snapshot.length; length++) {
+            assertRejected(Arrays.copyOf(snapshot, length), "cut to %d".formatted(length));
         }
     }
 
     @Test
-    void imageWithTrailingBytesIsRejected() {
-        assertRejected(Arrays.copyOf(image, image.length + 1), "one byte more");
+    void snapshotWithTrailingBytesIsRejected() {
+        assertRejected(Arrays.copyOf(snapshot, snapshot.length + 1), "one byte more");
     }
 
     @Test
@@ -83,7 +83,7 @@ final class DamagedBytesTest {
 
     @Test
     void damagedLengthIsRejectedWithoutBufferingWhatFollows() {
-        byte[] large = Arrays.copyOf(image, 32 << 20);
+        byte[] large = Arrays.copyOf(snapshot, 32 << 20);
         large["COORDIMG".length()] ^= 1;
         ByteArrayInputStream in = new ByteArrayInputStream(large);
 
@@ -180,10 +180,10 @@ final class DamagedBytesTest {
     void unpairedSurrogateOfAnOperatorIsRejected() {
         PoolName pool = new PoolName("p");
         Requester nameless = new Requester("\uD83D", "");
-        Requester wordless = new Requester("", "\uDE42 typed twice");
+        Requester badComment = new Requester("", "\uDE42 typed twice");
         Requester exact = new Requester("größer", "🙂");
 
-        for (Requester requester : List.of(nameless, wordless)) {
+        for (Requester requester : List.of(nameless, badComment)) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> LogEntryCodec.requireEncodable(
                             new Command.Operate(pool, new Operation.Resume(), requester)))
@@ -262,7 +262,7 @@ final class DamagedBytesTest {
         } catch (IOException | DecodingException expected) {
             return;
         }
-        throw new AssertionError("an image was loaded: " + how);
+        throw new AssertionError("a snapshot was loaded: " + how);
     }
 
     private static byte[] written(ReplicaSnapshot replicaSnapshot) {

@@ -78,12 +78,12 @@ final class FixedValues {
     private static final InstanceId C = new InstanceId("c");
     private static final IncarnationId RUN = new IncarnationId(0x1122334455667788L);
     private static final IncarnationId DEAD = new IncarnationId(-2);
-    private static final Requester ACTOR = new Requester("ops", "größeres Update");
-    private static final InstanceAttributes PROFILE = new InstanceAttributes(
+    private static final Requester REQUESTER = new Requester("ops", "größeres Update");
+    private static final InstanceAttributes ATTRIBUTES = new InstanceAttributes(
             true, "", -3, "10.0.0.1:80", labels(), Info.of("{}".getBytes(StandardCharsets.UTF_8)));
     private static final IncarnationInfo OWNER = new IncarnationInfo(RUN, "10.0.0.1:80");
     private static final IncarnationInfo OTHER = new IncarnationInfo(DEAD, "10.0.0.2:80");
-    static final Trigger TRIGGER = new Trigger(ChangeCause.EXPIRED, ACTOR, 4);
+    static final Trigger TRIGGER = new Trigger(ChangeCause.EXPIRED, REQUESTER, 4);
     static final Trigger PLAIN_TRIGGER = new Trigger(ChangeCause.FIRST, Requester.NONE, 0);
 
     private FixedValues() {}
@@ -113,7 +113,7 @@ final class FixedValues {
 
     static LogEntry everyCommand() {
         Command checkIn =
-                new Command.CheckIn(POOL, A, RUN, List.of(DEAD), 77, 1, PROFILE, ReportedEpoch.NONE, false, true);
+                new Command.CheckIn(POOL, A, RUN, List.of(DEAD), 77, 1, ATTRIBUTES, ReportedEpoch.NONE, false, true);
         Command bare = new Command.CheckIn(
                 POOL,
                 B,
@@ -128,7 +128,7 @@ final class FixedValues {
         return new LogEntry(
                 new EntryTimestamp(new ClusterTime(5_000), WALL),
                 List.of(
-                        new Command.SetPoolSettings(POOL, everySetting(), ACTOR),
+                        new Command.SetPoolSettings(POOL, everySetting(), REQUESTER),
                         new Command.SetPoolSettings(POOL, SettingsOverrides.NONE, Requester.NONE),
                         checkIn,
                         new Command.Renewal(new RenewalHandle(1), 2, new ReportedEpoch.Claimed(1)),
@@ -168,7 +168,7 @@ final class FixedValues {
             new Requester("ops from 10.0.0.9", "größere Platte"));
 
     private static Command operate(Operation operation) {
-        return new Command.Operate(POOL, operation, ACTOR);
+        return new Command.Operate(POOL, operation, REQUESTER);
     }
 
     private static SettingsOverrides everySetting() {
@@ -186,7 +186,7 @@ final class FixedValues {
     }
 
     /** A pool in each lease state, the first with every field set, and two nodes. */
-    static ReplicaSnapshot everyImage() {
+    static ReplicaSnapshot everySnapshot() {
         return new ReplicaSnapshot(everyState(), RosterHistory.of(ROSTER));
     }
 
@@ -197,7 +197,7 @@ final class FixedValues {
     }
 
     /** State that only version 2 of the rules writes. */
-    static ReplicaSnapshot imageByNewerRules() {
+    static ReplicaSnapshot snapshotByNewerRules() {
         InstanceSnapshot instance = new InstanceSnapshot(
                 A,
                 RUN,
@@ -329,9 +329,9 @@ final class FixedValues {
                 leaseState,
                 Optional.of(A),
                 ClusterTime.ZERO,
-                Optional.of(new Suspension(ClusterTime.NEVER, WALL + 2, ACTOR)),
+                Optional.of(new Suspension(ClusterTime.NEVER, WALL + 2, REQUESTER)),
                 Optional.of(new ScheduledSwitchover(
-                        Optional.of(B), new ClusterTime(65_000), WALL + 60_000, WALL + 11, ACTOR)),
+                        Optional.of(B), new ClusterTime(65_000), WALL + 60_000, WALL + 11, REQUESTER)),
                 new ClusterTime(30_000),
                 List.of(
                         new DualClaim(B, OTHER, 6, Optional.of(A), WALL + 3),
@@ -359,7 +359,7 @@ final class FixedValues {
         return new Change(
                 POOL,
                 ChangeKind.SETTINGS_CHANGED,
-                new Trigger(ChangeCause.REQUESTED, ACTOR, 0),
+                new Trigger(ChangeCause.REQUESTED, REQUESTER, 0),
                 Optional.empty(),
                 Optional.empty(),
                 0,
@@ -376,7 +376,7 @@ final class FixedValues {
                 List.of(new ChallengedIncarnation(new IncarnationId(6), 8)),
                 List.of(),
                 List.of(100L, 200L),
-                PROFILE,
+                ATTRIBUTES,
                 new RenewalHandle(12),
                 13,
                 4_000,
@@ -387,9 +387,9 @@ final class FixedValues {
                 6,
                 2,
                 Liveness.LIVE,
-                Optional.of(new Suspension(new ClusterTime(35_000), WALL + 7, ACTOR)),
+                Optional.of(new Suspension(new ClusterTime(35_000), WALL + 7, REQUESTER)),
                 Optional.of(new DuplicateId(OWNER, OTHER, WALL + 8)),
-                Optional.of(new Eviction(DEAD, new ClusterTime(4_700), WALL + 10, ACTOR)));
+                Optional.of(new Eviction(DEAD, new ClusterTime(4_700), WALL + 10, REQUESTER)));
     }
 
     private static InstanceSnapshot plainInstance() {
@@ -416,7 +416,7 @@ final class FixedValues {
                 Optional.empty());
     }
 
-    static ForwardResponse everyDecision() {
+    static ForwardResponse everyResult() {
         return new ForwardResponse.Completed(
                 77,
                 List.of(

@@ -110,25 +110,26 @@ final class GoldenBytesTest {
     void encodingOfSnapshotsIsUnchanged() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        SnapshotCodec.write(FixedValues.everyImage(), out);
+        SnapshotCodec.write(FixedValues.everySnapshot(), out);
 
         byte[] golden = golden("image.hex");
         assertThat(hex(out.toByteArray())).isEqualTo(hex(golden));
-        assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(FixedValues.everyImage());
+        assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(FixedValues.everySnapshot());
     }
 
     @Test
     void encodingOfNewerRulesIsUnchanged() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        SnapshotCodec.write(FixedValues.imageByNewerRules(), out);
+        SnapshotCodec.write(FixedValues.snapshotByNewerRules(), out);
 
         byte[] entry = golden("raised-rules.hex");
-        byte[] image = golden("image-2.hex");
+        byte[] snapshot = golden("image-2.hex");
         assertThat(hex(LogEntryCodec.encode(FixedValues.newerRules()))).isEqualTo(hex(entry));
         assertThat(LogEntryCodec.decode(entry)).isEqualTo(FixedValues.newerRules());
-        assertThat(hex(out.toByteArray())).isEqualTo(hex(image));
-        assertThat(SnapshotCodec.read(new ByteArrayInputStream(image))).isEqualTo(FixedValues.imageByNewerRules());
+        assertThat(hex(out.toByteArray())).isEqualTo(hex(snapshot));
+        assertThat(SnapshotCodec.read(new ByteArrayInputStream(snapshot)))
+                .isEqualTo(FixedValues.snapshotByNewerRules());
     }
 
     @Test
@@ -148,18 +149,17 @@ final class GoldenBytesTest {
     void encodingOfForwardResponsesIsUnchanged() throws IOException {
         byte[] golden = golden("reply.hex");
 
-        assertThat(hex(ForwardResponseCodec.encode(FixedValues.everyDecision())))
-                .isEqualTo(hex(golden));
-        assertThat(ForwardResponseCodec.decode(golden)).isEqualTo(FixedValues.everyDecision());
+        assertThat(hex(ForwardResponseCodec.encode(FixedValues.everyResult()))).isEqualTo(hex(golden));
+        assertThat(ForwardResponseCodec.decode(golden)).isEqualTo(FixedValues.everyResult());
     }
 
     /** Constants are encoded by their ordinal, so they keep it; new ones come last. */
     @Test
     void ordinalsOfConstantsAreUnchanged() throws IOException {
-        Map<String, List<String>> places = new TreeMap<>();
+        Map<String, List<String>> ordinals = new TreeMap<>();
         new String(resource("constants.txt"), StandardCharsets.US_ASCII).lines().forEach(line -> {
             List<String> constants = List.of(line.split(" "));
-            places.put(constants.get(0), constants.subList(1, constants.size()));
+            ordinals.put(constants.get(0), constants.subList(1, constants.size()));
         });
         List<Class<? extends Enum<?>>> types = List.of(
                 RankedCandidate.Verdict.class,
@@ -173,11 +173,12 @@ final class GoldenBytesTest {
                 RoleReason.class,
                 MemberState.class);
 
-        assertThat(places.keySet())
+        assertThat(ordinals.keySet())
                 .isEqualTo(types.stream().map(Class::getSimpleName).collect(Collectors.toSet()));
         types.forEach(type -> assertThat(names(type))
                 .as(type.getSimpleName())
-                .startsWith(places.getOrDefault(type.getSimpleName(), List.of()).toArray(String[]::new)));
+                .startsWith(
+                        ordinals.getOrDefault(type.getSimpleName(), List.of()).toArray(String[]::new)));
     }
 
     private static List<String> names(Class<? extends Enum<?>> type) {

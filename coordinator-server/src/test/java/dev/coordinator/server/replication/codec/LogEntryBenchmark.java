@@ -16,12 +16,12 @@ public class LogEntryBenchmark {
 
     private static final int COMMANDS = 1_000;
 
-    private final LogEntry renewals = groupOf(new BenchmarkInstances(COMMANDS).renewals(2));
-    private final LogEntry checkIns = groupOf(BenchmarkInstances.checkIns(0, COMMANDS));
+    private final LogEntry renewals = entryOf(new BenchmarkInstances(COMMANDS).renewals(2));
+    private final LogEntry checkIns = entryOf(BenchmarkInstances.checkIns(0, COMMANDS));
     private final byte[] writtenRenewals = LogEntryCodec.encode(renewals);
     private final byte[] writtenCheckIns = LogEntryCodec.encode(checkIns);
 
-    private static LogEntry groupOf(List<Command> commands) {
+    private static LogEntry entryOf(List<Command> commands) {
         return new LogEntry(new EntryTimestamp(new ClusterTime(3_600_000), 1_700_000_000_000L), commands);
     }
 

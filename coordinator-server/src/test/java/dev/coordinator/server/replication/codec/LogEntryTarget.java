@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 public final class LogEntryTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
+    public boolean accepts(byte[] input) {
         LogEntry read;
         try {
             read = LogEntryCodec.decode(input);

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 public final class PeerMessageTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) {
-        boolean isMessage = takesMessage(input);
-        return takesResponse(input) || isMessage;
+    public boolean accepts(byte[] input) {
+        boolean isMessage = acceptsMessage(input);
+        return acceptsResponse(input) || isMessage;
     }
 
-    private static boolean takesMessage(byte[] input) {
+    private static boolean acceptsMessage(byte[] input) {
         PeerMessage read;
         try {
             read = PeerMessageCodec.decode(input);
@@ -31,7 +31,7 @@ public final class PeerMessageTarget implements FuzzTarget {
         return true;
     }
 
-    private static boolean takesResponse(byte[] input) {
+    private static boolean acceptsResponse(byte[] input) {
         ForwardResponse read;
         try {
             read = ForwardResponseCodec.decode(input);

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /** Random outbox snapshots and delivery progress of every kind. */
 record RandomOutboxes(RandomValues any, Random random) {
 
-    OutboxSnapshot image() {
+    OutboxSnapshot snapshot() {
         TreeMap<EventId, Event> events = new TreeMap<>();
         any.list(5, () -> new Event(eventId(), any.change(any.pool()))).forEach(event -> events.put(event.id(), event));
         return new OutboxSnapshot(progress(), List.copyOf(events.values()));

@@ -175,17 +175,17 @@ public final class RandomValues {
         return new RecordedChange(positive(), random.nextLong(), nodeChange());
     }
 
-    public ReplicaSnapshot image() {
+    public ReplicaSnapshot snapshot() {
         return new ReplicaSnapshot(
                 state(),
                 random.nextInt(4) == 0 ? RosterHistory.NONE : new RosterHistory(roster(), list(5, this::recorded)),
-                random.nextInt(4) == 0 ? OutboxSnapshot.NONE : new RandomOutboxes(this, random).image(),
+                random.nextInt(4) == 0 ? OutboxSnapshot.NONE : new RandomOutboxes(this, random).snapshot(),
                 random.nextInt(4) == 0 ? KeyRing.NONE : new RandomKeyUpdates(this, random).ring());
     }
 
     private StateSnapshot state() {
         TreeMap<PoolName, PoolSnapshot> pools = new TreeMap<>();
-        list(5, this::poolImage).forEach(pool -> pools.put(pool.name(), pool));
+        list(5, this::poolSnapshot).forEach(pool -> pools.put(pool.name(), pool));
         return new StateSnapshot(
                 time(),
                 random.nextLong(),
@@ -198,7 +198,7 @@ public final class RandomValues {
                 List.copyOf(pools.values()));
     }
 
-    private PoolSnapshot poolImage() {
+    private PoolSnapshot poolSnapshot() {
         PoolName name = pool();
         TreeMap<InstanceId, InstanceSnapshot> instances = new TreeMap<>();
         list(6, this::instanceSnapshot).forEach(instance -> instances.put(instance.id(), instance));
@@ -381,9 +381,9 @@ public final class RandomValues {
         return random.nextBoolean() ? Optional.of(value.get()) : Optional.empty();
     }
 
-    <T> List<T> list(int most, Supplier<T> value) {
+    <T> List<T> list(int max, Supplier<T> value) {
         List<T> values = new ArrayList<>();
-        for (int i = random.nextInt(most + 1); i > 0; i--) {
+        for (int i = random.nextInt(max + 1); i > 0; i--) {
             values.add(value.get());
         }
         return values;

@@ -18,10 +18,10 @@ import java.util.Optional;
 public final class SnapshotTarget implements FuzzTarget {
 
     @Override
-    public boolean takes(byte[] input) throws IOException {
-        byte[] fitting = ChecksumFixer.ofImage(input);
+    public boolean accepts(byte[] input) throws IOException {
+        byte[] fitting = ChecksumFixer.ofSnapshot(input);
         boolean damaged = !Arrays.equals(input, fitting);
-        require(!damaged || read(input).isEmpty(), "an image is read whose checksum doesn't match");
+        require(!damaged || read(input).isEmpty(), "a snapshot is read whose checksum doesn't match");
         Optional<ReplicaSnapshot> read = read(fitting);
         if (read.isPresent()) {
             Optional<ReplicaSnapshot> again = read(written(read.get()));
@@ -48,7 +48,7 @@ public final class SnapshotTarget implements FuzzTarget {
     public List<byte[]> seeds() throws IOException {
         List<byte[]> seeds = new ArrayList<>();
         for (long seed = 0; seed < 8; seed++) {
-            seeds.add(written(new RandomValues(seed).image()));
+            seeds.add(written(new RandomValues(seed).snapshot()));
         }
         return seeds;
     }
