@@ -82,7 +82,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void aRunThatNamesItsDeadPredecessorsSaysSoUntilItIsSeated() throws InterruptedException {
+    void runNamesItsDeadPredecessorsUntilItIsRegistered() throws InterruptedException {
         node.script = always(Scenario.standby());
         try (Coordinator coordinator = connect(node.endpoint())) {
             Incarnation run = Incarnation.random().superseding(List.of(5L, -6L));
@@ -99,7 +99,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void nodeWithoutStreamsIsCheckedInWithByCalls() throws InterruptedException {
+    void nodeWithoutSessionsReceivesUnaryCheckIns() throws InterruptedException {
         node.streams = false;
         node.script = grant(7, 100_000);
         try (Coordinator coordinator = connect(node.endpoint())) {
@@ -111,7 +111,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void silentAndUnreachableNodesAreLeftForOneThatAnswers() throws Exception {
+    void clientSwitchesFromSilentAndUnreachableNodesToOneThatResponds() throws Exception {
         try (FakeNode silent = new FakeNode();
                 Coordinator coordinator = connect(silent.endpoint(), unreachable(), node.endpoint())) {
             node.script = grant(7, 100_000);
@@ -127,7 +127,7 @@ final class CoordinatorTest {
     void aNodeThatWasSilentSoonHasASessionAgain() throws InterruptedException {
         node.script = request -> request.getSeq() == 1
                 ? Optional.empty()
-                : answersSoon(Scenario.standby()).apply(request);
+                : withShortInterval(Scenario.standby()).apply(request);
         try (Coordinator coordinator = connect(node.endpoint())) {
             coordinator.join(MEMBER, listener);
             FakeNode.taken(node.sessions);
@@ -137,7 +137,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void primaryWhoseNodeDiesGoesOnAtAnother() throws Exception {
+    void primaryWhoseNodeDiesContinuesAtAnother() throws Exception {
         try (FakeNode other = new FakeNode();
                 Coordinator coordinator = connect(node.endpoint(), other.endpoint())) {
             node.script = grant(7, 100_000);
@@ -157,7 +157,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void leaseEndsByItselfWhenNoResponseComes() throws InterruptedException {
+    void leaseExpiresWithoutAResponse() throws InterruptedException {
         node.script = grant(7, 500);
         try (Coordinator coordinator = connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, listener);
@@ -248,9 +248,9 @@ final class CoordinatorTest {
     }
 
     @Test
-    void applicationThatIsStillStoppingIsNotifiedThatItGoesOn() throws InterruptedException {
+    void applicationThatIsStillStoppingIsNotifiedOfACancelledHandover() throws InterruptedException {
         CountDownLatch finish = new CountDownLatch(1);
-        node.script = answersSoon(Scenario.primary(7, 100_000));
+        node.script = withShortInterval(Scenario.primary(7, 100_000));
         try (Coordinator coordinator = connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
@@ -265,10 +265,10 @@ final class CoordinatorTest {
                 }
             });
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
-            node.script = answersSoon(Scenario.draining(7, 100_000));
+            node.script = withShortInterval(Scenario.draining(7, 100_000));
             assertThat(FakeNode.taken(notified)).isEqualTo("standby STEP_DOWN");
 
-            node.script = answersSoon(Scenario.primary(7, 100_000));
+            node.script = withShortInterval(Scenario.primary(7, 100_000));
             for (int i = 0; billing.status().role() != MemberRole.PRIMARY && i < 100; i++) {
                 node.nextCheckIn();
             }
@@ -276,13 +276,13 @@ final class CoordinatorTest {
 
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
             assertThat(billing.fencingToken()).hasValue(7);
-            assertThat(node.checkIns).noneMatch(output -> output.hasHoldingEpoch() && output.getHoldingEpoch() == 0);
+            assertThat(node.checkIns).noneMatch(checkIn -> checkIn.hasHoldingEpoch() && checkIn.getHoldingEpoch() == 0);
         }
     }
 
     @Test
-    void taskThatWasInterruptedForNothingIsRunAgain() throws InterruptedException {
-        node.script = answersSoon(Scenario.primary(7, 100_000));
+    void taskInterruptedForACancelledHandoverRunsAgain() throws InterruptedException {
+        node.script = withShortInterval(Scenario.primary(7, 100_000));
         CountDownLatch finish = new CountDownLatch(1);
         try (Coordinator coordinator = connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER);
@@ -296,10 +296,10 @@ final class CoordinatorTest {
                 }
             });
             assertThat(FakeNode.taken(notified)).isEqualTo("running 7");
-            node.script = answersSoon(Scenario.draining(7, 100_000));
+            node.script = withShortInterval(Scenario.draining(7, 100_000));
             assertThat(FakeNode.taken(notified)).isEqualTo("interrupted");
 
-            node.script = answersSoon(Scenario.primary(7, 100_000));
+            node.script = withShortInterval(Scenario.primary(7, 100_000));
             for (int i = 0; billing.status().role() != MemberRole.PRIMARY && i < 100; i++) {
                 node.nextCheckIn();
             }
@@ -341,7 +341,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void closingWithoutAnyCoordinatorIsClean() throws IOException {
+    void closingWithoutAnyNodeIsClean() throws IOException {
         Coordinator coordinator = connect(unreachable());
         coordinator.join(MEMBER, listener);
 
@@ -366,7 +366,7 @@ final class CoordinatorTest {
         return request -> Optional.of(response);
     }
 
-    private static Function<CheckInRequest, Optional<CheckInResponse>> answersSoon(CheckInResponse response) {
+    private static Function<CheckInRequest, Optional<CheckInResponse>> withShortInterval(CheckInResponse response) {
         return always(response.toBuilder().setNextCheckInMs(50).build());
     }
 

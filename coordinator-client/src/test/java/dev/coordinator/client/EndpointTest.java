@@ -22,7 +22,7 @@ final class EndpointTest {
     }
 
     @Test
-    void listIsReadAsPeopleTypeIt() {
+    void listIsParsedLeniently() {
         assertThat(Endpoint.parseAll(" http://n1:81/ ,n2:82 , ", "HTTP://n3", "http://[::1]:83"))
                 .containsExactly(
                         new TcpEndpoint("n1", 81),
@@ -32,7 +32,7 @@ final class EndpointTest {
     }
 
     @Test
-    void hostIsCalledAsDockerOrAnInterfaceCallsIt() {
+    void dockerNamesAndIpv6ZonesAreAccepted() {
         assertThat(Endpoint.parseAll("stack_coordinator:81", "web.1", "[fe80::1%eth0.7]:82"))
                 .containsExactly(
                         new TcpEndpoint("stack_coordinator", 81),
@@ -43,7 +43,7 @@ final class EndpointTest {
     }
 
     @Test
-    void whatIsWrittenCanBeRead() {
+    void formattedEndpointCanBeParsed() {
         assertThat(new TcpEndpoint("::1", 80)).hasToString("[::1]:80");
         assertThat(Endpoint.parse("[::1]:80")).isEqualTo(new TcpEndpoint("::1", 80));
     }
@@ -85,7 +85,7 @@ final class EndpointTest {
                 "unix:",
                 "unix:api.sock"
             })
-    void anythingElseIsRefused(String text) {
+    void invalidEndpointIsRejected(String text) {
         assertThatThrownBy(() -> Endpoint.parseAll(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -64,7 +64,7 @@ public final class FakeNode implements AutoCloseable {
     void nudge(String pool, String instanceId) throws InterruptedException {
         StreamObserver<SessionResponse> session = taken(sessions);
         sessions.add(session);
-        say(
+        send(
                 session,
                 SessionResponse.newBuilder()
                         .setNudge(Nudge.newBuilder().setPool(pool).setInstanceId(instanceId))
@@ -72,7 +72,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Locked, because a stream allows only one writing thread at a time. */
-    private static void say(StreamObserver<SessionResponse> session, SessionResponse response) {
+    private static void send(StreamObserver<SessionResponse> session, SessionResponse response) {
         synchronized (session) {
             session.onNext(response);
         }
@@ -145,11 +145,11 @@ public final class FakeNode implements AutoCloseable {
             }
             if (request.hasLeave()) {
                 leaves.add(request.getLeave());
-                say(
+                send(
                         responses,
                         response.setLeave(LeaveResponse.getDefaultInstance()).build());
             } else if (refusal.isPresent()) {
-                say(
+                send(
                         responses,
                         response.setError(com.google.rpc.Status.newBuilder()
                                         .setCode(refusal.get().getCode().value())
@@ -157,8 +157,8 @@ public final class FakeNode implements AutoCloseable {
                                 .build());
             } else {
                 response(request.getCheckIn())
-                        .ifPresent(answer ->
-                                say(responses, response.setCheckIn(answer).build()));
+                        .ifPresent(checkInResponse -> send(
+                                responses, response.setCheckIn(checkInResponse).build()));
             }
         }
 

@@ -36,11 +36,11 @@ final class HandoverTest {
     }
 
     @Test
-    void calledOffBeforeItStoppedTheApplicationGoesOnInTheSameEpoch() {
-        drainAndCallOff();
+    void applicationResumesInTheSameEpochIfTheHandoverIsCancelledBeforeItStopped() {
+        drainAndCancel();
 
         assertThat(it.stops).containsExactly(StandbyReason.STEP_DOWN);
-        assertThat(it.goneOn).containsExactly(SEVEN);
+        assertThat(it.resumed).containsExactly(SEVEN);
         assertThat(it.isPrimary()).isTrue();
         assertThat(it.status().role()).isEqualTo(MemberRole.PRIMARY);
         it.pass(INTERVAL);
@@ -48,25 +48,25 @@ final class HandoverTest {
     }
 
     @Test
-    void stopThatWasCalledOffGivesNothingUpWhenItIsReported() {
-        drainAndCallOff();
-        int output = it.sent.size();
+    void reportOfACancelledStopReleasesNothing() {
+        drainAndCancel();
+        int sentBefore = it.sent.size();
 
         it.stopped();
 
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
         assertThat(it.isPrimary()).isTrue();
     }
 
     @Test
-    void reportOfAnEarlierStopIsNotTakenForTheLatest() {
-        drainAndCallOff();
+    void reportOfAnEarlierStopDoesNotConfirmTheLatest() {
+        drainAndCancel();
         it.pass(INTERVAL);
         it.response(4, draining(7, 100_000));
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
 
         it.stopped(it.stopNumbers.get(0));
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
         assertThat(it.isPrimary()).isTrue();
 
         it.stopped(it.stopNumbers.get(1));
@@ -75,31 +75,31 @@ final class HandoverTest {
     }
 
     @Test
-    void reportOfAStopThatWasCalledOffIsNotTakenForTheStopOfTheEndedEpoch() {
-        drainAndCallOff();
+    void reportOfACancelledStopDoesNotConfirmTheStopOfTheEndedEpoch() {
+        drainAndCancel();
         it.pass(INTERVAL);
         it.response(4, ended());
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
 
         it.stopped(it.stopNumbers.get(0));
 
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
     }
 
     @Test
-    void whatTheApplicationWantsItselfIsNotCalledOff() {
+    void releaseByTheApplicationIsNotCancelledByARenewal() {
         it.response(1, primary(7, 100_000));
         it.release();
         it.pass(INTERVAL);
         it.response(2, primary(7, 100_000));
 
-        assertThat(it.goneOn).isEmpty();
+        assertThat(it.resumed).isEmpty();
         it.stopped();
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.Released(SEVEN));
     }
 
     @Test
-    void membershipThatIsBeingClosedDoesNotGoOn() {
+    void closingMembershipDoesNotResume() {
         it.response(1, primary(7, 100_000));
         it.pass(INTERVAL);
         it.response(2, draining(7, 100_000));
@@ -107,22 +107,22 @@ final class HandoverTest {
         it.pass(INTERVAL);
         it.response(3, primary(7, 100_000));
 
-        assertThat(it.goneOn).isEmpty();
+        assertThat(it.resumed).isEmpty();
         it.stopped();
         assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
     }
 
     @Test
-    void endedEpochIsStoppedAndThenSaidToBeHeldNoMore() {
+    void endedEpochIsReportedAsNotHeldAfterTheStop() {
         it.response(1, primary(7, 100_000));
         it.pass(INTERVAL);
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
 
         it.response(2, ended());
 
         assertThat(it.isPrimary()).isFalse();
         assertThat(it.stops).containsExactly(StandbyReason.EPOCH_ENDED);
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
         it.stopped();
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
         it.response(it.lastCheckIn().seq(), standby());
@@ -131,7 +131,7 @@ final class HandoverTest {
     }
 
     @Test
-    void unelectableStopsFirstAndSaysAllInOneCheckIn() {
+    void unelectablePrimaryStopsFirstAndThenSendsOneCheckIn() {
         it.response(1, primary(7, 100_000));
         it.unelectable("disk full");
         assertThat(it.stops).containsExactly(StandbyReason.UNELECTABLE);
@@ -147,7 +147,7 @@ final class HandoverTest {
     }
 
     @Test
-    void unelectableThatStopsSlowlyAsksToBeRelieved() {
+    void unelectablePrimaryThatStopsSlowlyRequestsADrain() {
         it.response(1, primary(7, 100_000));
         it.unelectable("disk full");
 
@@ -162,18 +162,18 @@ final class HandoverTest {
     }
 
     @Test
-    void renewalOfAnUnelectableOneDoesNotCallItsStopOff() {
+    void renewalOfAnUnelectablePrimaryDoesNotCancelItsStop() {
         it.response(1, primary(7, 100_000));
         it.nudge();
         it.unelectable("disk full");
 
         it.response(2, primary(7, 100_000));
 
-        assertThat(it.goneOn).isEmpty();
+        assertThat(it.resumed).isEmpty();
     }
 
     @Test
-    void electableAgainBeforeItHasStoppedGoesOn() {
+    void primaryThatIsElectableAgainBeforeItStoppedResumes() {
         it.response(1, primary(7, 100_000));
         it.unelectable("disk full");
         it.electable();
@@ -181,11 +181,11 @@ final class HandoverTest {
 
         it.response(2, primary(7, 100_000));
 
-        assertThat(it.goneOn).containsExactly(SEVEN);
+        assertThat(it.resumed).containsExactly(SEVEN);
     }
 
     @Test
-    void grantThatComesAfterUnelectableStartsNothingAndIsGivenBack() {
+    void grantToAnUnelectableInstanceStartsNothingAndIsGivenBack() {
         Scenario other = Scenario.started();
         other.unelectable("disk full");
 
@@ -197,7 +197,7 @@ final class HandoverTest {
         assertThat(other.lastCheckIn().reportedState().unelectableReason()).contains("disk full");
     }
 
-    private void drainAndCallOff() {
+    private void drainAndCancel() {
         it.response(1, primary(7, 100_000));
         it.pass(INTERVAL);
         it.response(2, draining(7, 100_000));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class IncarnationTest {
 
     @Test
-    void aNewRunKnowsOfNoneBeforeIt() {
+    void newRunSupersedesNoOtherByDefault() {
         Incarnation run = Incarnation.random();
 
         assertThat(run.number()).isNotZero().isNotEqualTo(Incarnation.random().number());
@@ -19,7 +19,7 @@ final class IncarnationTest {
     }
 
     @Test
-    void whatTheCoordinatorWouldRefuseIsRefusedHere() {
+    void invalidIncarnationIsRejectedByTheClient() {
         List<Long> tooMany = LongStream.rangeClosed(2, 18).boxed().toList();
 
         assertThatThrownBy(() -> new Incarnation(0, List.of())).hasMessage("an incarnation must not be 0");

@@ -25,7 +25,7 @@ final class LeaseClockTest {
             new SuspendAwareClock(() -> monotonic, () -> wall, SuspendAwareClock.TOLERANCE_NANOS);
 
     @Test
-    void wallThatRunsAheadCountsAsSuspension() {
+    void wallClockThatJumpsAheadCountsAsSuspension() {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(100));
 
         monotonic += SECOND;
@@ -37,7 +37,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void wallSetBackDoesNotLengthenALease() {
+    void wallClockSetBackDoesNotLengthenALease() {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(100));
         wall -= 3600 * SECOND;
         stepped.read();
@@ -49,7 +49,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void smallMovesAddUp() {
+    void smallJumpsOfTheWallClockAddUp() {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(1));
 
         for (int i = 0; i < 1_000; i++) {
@@ -104,7 +104,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void hundredthsThatTheUptimeCutsOffDoNotAddUp(@TempDir Path folder) throws IOException {
+    void roundingErrorsOfTheUptimeDoNotAddUp(@TempDir Path folder) throws IOException {
         Path uptime = folder.resolve("uptime");
         showUptime(uptime, 500);
         LeaseClock clock = LeaseClock.of(uptime, () -> monotonic);

@@ -15,7 +15,7 @@ final class MembershipRequestsTest {
     private final Scenario it = Scenario.started();
 
     @Test
-    void handleStandsForWhatWasSaidUntilThatChanges() {
+    void handleIsUsedUntilTheReportedStateChanges() {
         it.response(1, standby().toBuilder().setHandle(42).build());
         it.pass(Duration.ofSeconds(30));
         assertThat(it.lastCheckIn().handle()).isEqualTo(42);
@@ -28,7 +28,7 @@ final class MembershipRequestsTest {
     }
 
     @Test
-    void unknownHandleIsAnsweredInFullAtOnce() {
+    void unknownHandleCausesAFullCheckInAtOnce() {
         it.response(1, standby().toBuilder().setHandle(42).build());
         it.pass(Duration.ofSeconds(30));
 
@@ -39,7 +39,7 @@ final class MembershipRequestsTest {
     }
 
     @Test
-    void nextCheckInIsWhenItWasNotified() {
+    void nextCheckInIsAtTheRequestedTime() {
         it.response(1, standby().toBuilder().setNextCheckInMs(7_000).build());
 
         it.pass(Duration.ofMillis(6_900));
@@ -70,12 +70,12 @@ final class MembershipRequestsTest {
     }
 
     @Test
-    void silenceIsMetByOtherEndpointsUntilTheLeaseEnds() {
+    void withoutAResponseOtherEndpointsAreTriedUntilTheLeaseEnds() {
         it.response(1, primary(7, 100_000));
 
         it.pass(Duration.ofSeconds(99));
         assertThat(it.isPrimary()).isTrue();
-        assertThat(it.moves).isGreaterThan(8);
+        assertThat(it.endpointSwitches).isGreaterThan(8);
 
         it.pass(Duration.ofSeconds(2));
         assertThat(it.isPrimary()).isFalse();
@@ -93,7 +93,7 @@ final class MembershipRequestsTest {
     }
 
     @Test
-    void refusedRequestIsRetriedSlowlyUntilItIsChanged() {
+    void rejectedRequestIsRetriedSlowlyUntilItIsChanged() {
         it.fail(1, new RequestFailure.PermanentRejection("INVALID_ARGUMENT: labels"));
         it.pass(Duration.ofSeconds(25));
         assertThat(it.sent).hasSize(1);
@@ -124,10 +124,10 @@ final class MembershipRequestsTest {
     void leavingAfterTheLeaseHasEndedStillWaitsForTheStop() {
         it.response(1, primary(7, 40_000));
         it.pass(Duration.ofSeconds(41));
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
 
         it.leave();
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
 
         it.stopped();
         assertThat(it.last()).isInstanceOf(MembershipRequest.LeaveMessage.class);
@@ -163,14 +163,14 @@ final class MembershipRequestsTest {
     }
 
     @Test
-    void responseThatRepeatsAnotherSequenceIsNotTaken() {
+    void responseWithAnotherSequenceNumberIsIgnored() {
         it.responseRepeating(1, 2, primary(7, 100_000));
 
         assertThat(it.isPrimary()).isFalse();
     }
 
     @Test
-    void abandonedMembershipBelievesInNothing() {
+    void abandonedMembershipHoldsNoLease() {
         it.response(1, primary(7, 100_000));
 
         it.abandon();

@@ -22,7 +22,7 @@ final class MembershipStateMachineTest {
     private final Scenario it = Scenario.started();
 
     @Test
-    void onlyAnResponseMakesAnInstancePrimary() {
+    void onlyAResponseMakesAnInstancePrimary() {
         it.nudge();
         it.pass(Duration.ofSeconds(1));
         assertThat(it.isPrimary()).isFalse();
@@ -34,7 +34,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void anEpochThatWasSignedForOneResourceIsShownToNoOther() {
+    void tokenSignedForOneResourceIsNotReturnedForAnother() {
         it.response(1, primary(7, 100_000));
         it.signFor("a");
         it.response(2, signed("for a"));
@@ -54,7 +54,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void leaseCountsFromComposition() {
+    void leaseCountsFromWhenTheCheckInWasBuilt() {
         it.pass(Duration.ofMillis(900));
         it.response(1, primary(7, 10_000));
 
@@ -90,7 +90,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void responseThatComesTooLateToBeBelievedStartsNothing() {
+    void grantThatHasExpiredOnArrivalStartsNothing() {
         it.suspend(Duration.ofSeconds(200));
 
         it.response(1, primary(7, 100_000));
@@ -108,7 +108,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void responseOlderThanOneAlreadyTakenIsIgnored() {
+    void responseOlderThanAnAcceptedOneIsIgnored() {
         it.nudge();
         it.pass(Duration.ofMillis(60));
 
@@ -119,7 +119,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void lateResponseStillCountsWhileNothingWasPromised() {
+    void lateResponseCountsUnlessNotHoldingWasReported() {
         it.pass(Duration.ofSeconds(3));
         assertThat(it.sent.size()).isGreaterThan(1);
 
@@ -129,7 +129,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void responseToAnEarlierCheckInIsIgnoredAfterThePromise() {
+    void responseToAnEarlierCheckInIsIgnoredAfterReportingNotHolding() {
         it.response(1, primary(7, 100_000));
         it.nudge();
         it.pass(Duration.ofMillis(60));
@@ -146,7 +146,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void responseToThePromiseMayGrantANewEpoch() {
+    void responseToANotHoldingReportMayGrantANewEpoch() {
         it.response(1, primary(7, 100_000));
         it.nudge();
         it.pass(Duration.ofMillis(60));
@@ -199,21 +199,21 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void nothingIsSaidBetweenTheEndOfTheLeaseAndTheStop() {
+    void nothingIsSentBetweenTheEndOfTheLeaseAndTheStop() {
         it.response(1, primary(7, 40_000));
         it.pass(Duration.ofSeconds(41));
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
 
         it.pass(Duration.ofSeconds(60));
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
 
         it.stopped();
-        assertThat(it.sent).hasSize(output + 1);
+        assertThat(it.sent).hasSize(sentBefore + 1);
         assertThat(it.lastCheckIn().leaseReport()).isEqualTo(new LeaseReport.NotHolding());
     }
 
     @Test
-    void epochThatHasEndedHereIsGivenBackAndNeverTakenUpAgain() {
+    void locallyExpiredEpochIsGivenBackAndNeverResumed() {
         it.response(1, primary(7, 40_000));
         it.pass(Duration.ofSeconds(41));
         it.stopped();
@@ -227,7 +227,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void promiseThatWasHeardIsNotRepeated() {
+    void acknowledgedReleaseIsNotRepeated() {
         it.response(1, primary(7, 100_000));
         it.release();
         it.stopped();
@@ -278,7 +278,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void theDeadAreNamedUntilTheInstanceIsTaken() {
+    void supersededRunsAreNamedUntilTheRunIsRegistered() {
         CheckInResponse prove = standby().toBuilder()
                 .setReason(RoleReason.ROLE_REASON_PROVE_INCARNATION)
                 .setNonce(99)
@@ -287,18 +287,18 @@ final class MembershipStateMachineTest {
 
         it.response(1, prove);
         assertThat(it.lastCheckIn().supersedes()).containsExactly(5L, 6L);
-        assertThat(it.isSeated()).isFalse();
+        assertThat(it.isRegistered()).isFalse();
 
         it.response(2, standby());
         it.pass(Duration.ofSeconds(30));
         assertThat(it.lastCheckIn().supersedes()).isEmpty();
-        assertThat(it.isSeated()).isTrue();
+        assertThat(it.isRegistered()).isTrue();
     }
 
     @Test
-    void anResponseThatDoesNotCountTakesNoInstance() {
+    void mismatchedOrSupersededResponseDoesNotRegisterTheRun() {
         it.responseRepeating(1, 9, standby());
-        assertThat(it.isSeated()).isFalse();
+        assertThat(it.isRegistered()).isFalse();
 
         it.nudge();
         it.pass(Duration.ofSeconds(1));
@@ -306,11 +306,11 @@ final class MembershipStateMachineTest {
                 it.lastCheckIn().seq(),
                 CheckInResponse.newBuilder().setRole(Role.ROLE_SUPERSEDED).build());
 
-        assertThat(it.isSeated()).isFalse();
+        assertThat(it.isRegistered()).isFalse();
     }
 
     @Test
-    void instanceThatNoNodeKnowsLeavesWithoutOne() {
+    void unregisteredInstanceLeavesWithoutAResponse() {
         it.leave();
         it.fail(it.last().seq(), new RequestFailure.Unreachable("refused"));
 
@@ -318,7 +318,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void instanceThatANodeKnowsRetriesToLeave() {
+    void registeredInstanceRetriesToLeave() {
         it.response(1, standby());
         it.leave();
         it.fail(it.last().seq(), new RequestFailure.Unreachable("refused"));
@@ -327,7 +327,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void supersededIsForGood() {
+    void supersededIsFinal() {
         it.response(1, primary(7, 100_000));
         it.pass(Duration.ofSeconds(30));
 
@@ -338,7 +338,7 @@ final class MembershipStateMachineTest {
                         .setSupersededBy(
                                 Successor.newBuilder().setIncarnation(5).setAddress("b:1"))
                         .build());
-        int output = it.sent.size();
+        int sentBefore = it.sent.size();
         it.stopped();
         it.nudge();
         it.pass(Duration.ofMinutes(5));
@@ -346,7 +346,7 @@ final class MembershipStateMachineTest {
         assertThat(it.isPrimary()).isFalse();
         assertThat(it.stops).containsExactly(StandbyReason.SUPERSEDED);
         assertThat(it.successors).containsExactly(new dev.coordinator.client.Successor(5, "b:1"));
-        assertThat(it.sent).hasSize(output);
+        assertThat(it.sent).hasSize(sentBefore);
         assertThat(it.status().role()).isEqualTo(MemberRole.SUPERSEDED);
     }
 }

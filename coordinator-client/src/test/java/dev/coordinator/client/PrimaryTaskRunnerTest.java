@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class PrimaryTaskRunnerTest {
 
     @Test
-    void taskRegisteredDuringAStepDownRunsWhenThatIsCalledOff() throws Exception {
+    void taskRegisteredDuringAStepDownRunsWhenThatIsCancelled() throws Exception {
         Epoch epoch = new Epoch(7);
         AtomicBoolean stays = new AtomicBoolean();
         LinkedBlockingQueue<Epoch> runs = new LinkedBlockingQueue<>();

@@ -19,9 +19,9 @@ final class Scenario {
     final List<Epoch> started = new ArrayList<>();
     final List<StandbyReason> stops = new ArrayList<>();
     final List<Long> stopNumbers = new ArrayList<>();
-    final List<Epoch> goneOn = new ArrayList<>();
+    final List<Epoch> resumed = new ArrayList<>();
     final List<Successor> successors = new ArrayList<>();
-    int moves;
+    int endpointSwitches;
     boolean ended;
     boolean failEverything;
 
@@ -149,7 +149,7 @@ final class Scenario {
         return membershipStateMachine.snapshot().heldAt(now()).isPresent();
     }
 
-    boolean isSeated() {
+    boolean isRegistered() {
         return membershipStateMachine.snapshot().registered();
     }
 
@@ -177,14 +177,14 @@ final class Scenario {
                     fail(send.message().seq(), new RequestFailure.Unreachable("refused"));
                 }
             } else if (effect instanceof Effect.SwitchEndpoint) {
-                moves++;
+                endpointSwitches++;
             } else if (effect instanceof Effect.StartApplication startApplication) {
                 started.add(startApplication.epoch());
             } else if (effect instanceof Effect.StopApplication stopApplication) {
                 stops.add(stopApplication.reason());
                 stopNumbers.add(stopApplication.number());
             } else if (effect instanceof Effect.ResumeApplication resumeApplication) {
-                goneOn.add(resumeApplication.epoch());
+                resumed.add(resumeApplication.epoch());
             } else if (effect instanceof Effect.Superseded superseded) {
                 successors.add(superseded.successor());
             } else {

@@ -53,7 +53,7 @@ final class ThreadShortageTest {
     }
 
     @Test
-    void messageIsDropped() {
+    void logMessageIsDroppedWithoutAThread() {
         exhausted = true;
         BackgroundLog log = new BackgroundLog(ThreadShortageTest.class, threads);
 

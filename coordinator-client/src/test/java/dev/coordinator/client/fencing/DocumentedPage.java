@@ -64,20 +64,20 @@ record DocumentedPage(List<Block> blocks) {
     }
 
     /** Returns the problems of the page. */
-    List<String> complaints(Map<String, String> regions) {
-        List<String> complaints = new ArrayList<>();
+    List<String> problems(Map<String, String> regions) {
+        List<String> problems = new ArrayList<>();
         Set<String> unused = new TreeSet<>(regions.keySet());
         for (Block block : blocks) {
             block.region().ifPresent(unused::remove);
             if (block.isCode()) {
-                complaint(block, regions).ifPresent(text -> complaints.add("line " + block.line() + ": " + text));
+                problem(block, regions).ifPresent(text -> problems.add("line " + block.line() + ": " + text));
             }
         }
-        unused.forEach(region -> complaints.add("the region " + region + " is not on the page"));
-        return complaints;
+        unused.forEach(region -> problems.add("the region " + region + " is not on the page"));
+        return problems;
     }
 
-    private static Optional<String> complaint(Block block, Map<String, String> regions) {
+    private static Optional<String> problem(Block block, Map<String, String> regions) {
         if (block.region().isEmpty()) {
             return Optional.of("say before the block which region it repeats: <!-- FILE: REGION -->");
         }

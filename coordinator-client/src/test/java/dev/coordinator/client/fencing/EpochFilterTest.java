@@ -87,14 +87,14 @@ final class EpochFilterTest {
     }
 
     @Test
-    void laterEpochWaitsForTheRequestThatIsUnderWay() throws Exception {
+    void laterEpochWaitsForARequestInProgress() throws Exception {
         CountDownLatch writing = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         CompletableFuture<Thread> ofEight = new CompletableFuture<>();
         onWrite = entry -> {
             if (entry.equals("march")) {
                 writing.countDown();
-                awaited(goOn);
+                awaited(proceed);
             }
         };
         onArrival = epoch -> {
@@ -107,7 +107,7 @@ final class EpochFilterTest {
         CompletableFuture<Boolean> eight = putLater(EIGHT, "april");
         Thread thread = ofEight.get(20, TimeUnit.SECONDS);
         await().until(() -> thread.getState() == Thread.State.WAITING || written.contains("april"));
-        goOn.countDown();
+        proceed.countDown();
 
         assertThat(seven.get(20, TimeUnit.SECONDS)).isTrue();
         assertThat(eight.get(20, TimeUnit.SECONDS)).isTrue();
@@ -115,7 +115,7 @@ final class EpochFilterTest {
     }
 
     @Test
-    void requestsOfOneEpochRunSideBySide() throws Exception {
+    void requestsOfOneEpochRunConcurrently() throws Exception {
         CountDownLatch both = new CountDownLatch(2);
         onWrite = entry -> {
             both.countDown();
@@ -129,7 +129,7 @@ final class EpochFilterTest {
     }
 
     @Test
-    void racingReignsFollowOneAnother() throws Exception {
+    void concurrentEpochsWriteInOrder() throws Exception {
         Race race = Race.run((epoch, number) -> client.put(epoch, epoch + "-" + number, epoch + "/" + number));
 
         assertThat(written).isEqualTo(race.expected());
@@ -137,7 +137,7 @@ final class EpochFilterTest {
     }
 
     @Test
-    void refusalOutlivesTheService() throws Exception {
+    void oldEpochIsStillRefusedAfterARestart() throws Exception {
         client.put(EIGHT, "1", "march");
         server.stop(0);
         serve();
@@ -156,7 +156,7 @@ final class EpochFilterTest {
     }
 
     @Test
-    void senderThatIsFrozenHalfwayHoldsNobodyUp() throws Exception {
+    void senderThatFreezesMidRequestBlocksNoOther() throws Exception {
         CountDownLatch arrived = new CountDownLatch(1);
         onArrival = epoch -> arrived.countDown();
         try (Socket frozen =
@@ -177,7 +177,7 @@ final class EpochFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "seven", "0", "-7", "9007199254740992", "7.5"})
-    void epochThatIsNoneIsRefused(String epoch) throws Exception {
+    void invalidEpochIsRefused(String epoch) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(entry("1"))
                 .header("Coordinator-Epoch", epoch)
                 .PUT(HttpRequest.BodyPublishers.ofString("march"))

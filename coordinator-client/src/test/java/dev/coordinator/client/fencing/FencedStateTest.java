@@ -46,7 +46,7 @@ final class FencedStateTest {
     }
 
     @Test
-    void lateWriterIsRefusedAndNobodySeesWhatItWrote() throws Exception {
+    void lateWriterIsRefusedAndItsWriteIsInvisible() throws Exception {
         state.update(SEVEN, text -> text + "march ");
         state.claim(EIGHT);
 
@@ -58,7 +58,7 @@ final class FencedStateTest {
     }
 
     @Test
-    void claimKeepsTheStateAndLetsItsReignWrite() throws Exception {
+    void claimKeepsTheStateAndLetsItsEpochWrite() throws Exception {
         state.claim(SEVEN);
         state.update(SEVEN, text -> text + "march ");
         state.claim(EIGHT);
@@ -69,7 +69,7 @@ final class FencedStateTest {
     }
 
     @Test
-    void writeThatWasHeldUpOnItsWayIsRefused() throws Exception {
+    void writeDelayedInTransitIsRefused() throws Exception {
         state.update(SEVEN, text -> text + "march ");
 
         assertThat(isRefusedWhenClaimedMeanwhile()).isTrue();
@@ -77,7 +77,7 @@ final class FencedStateTest {
     }
 
     @Test
-    void firstWriteOfAllThatWasHeldUpIsRefusedToo() throws Exception {
+    void delayedFirstWriteIsRefusedToo() throws Exception {
         assertThat(isRefusedWhenClaimedMeanwhile()).isTrue();
         assertThat(state.read()).isEmpty();
     }
@@ -86,24 +86,24 @@ final class FencedStateTest {
     void writeThatOvertookAClaimIsSeenByIt() throws Exception {
         state.claim(SEVEN);
         CountDownLatch arrived = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         bucket.onArrival = body -> {
-            if (body.startsWith("8 ") && goOn.getCount() > 0) {
+            if (body.startsWith("8 ") && proceed.getCount() > 0) {
                 arrived.countDown();
-                awaited(goOn);
+                awaited(proceed);
             }
         };
         CompletableFuture<String> seen = CompletableFuture.supplyAsync(this::claimAndRead, threads);
         awaited(arrived);
 
         state.update(SEVEN, text -> text + "march ");
-        goOn.countDown();
+        proceed.countDown();
 
         assertThat(seen.get(20, TimeUnit.SECONDS)).isEqualTo("march ");
     }
 
     @Test
-    void racingReignsFollowOneAnother() throws Exception {
+    void concurrentEpochsWriteInOrder() throws Exception {
         Race race = Race.run((epoch, number) -> state.update(epoch, text -> text + epoch + "/" + number + "\n"));
 
         assertThat(state.read())
@@ -124,7 +124,7 @@ final class FencedStateTest {
     }
 
     @Test
-    void storeThatFailsIsNotTakenForARefusal() {
+    void failureOfTheStoreIsNotARefusal() {
         bucket.onArrival = body -> {
             throw new IllegalStateException("the store fails");
         };
@@ -135,17 +135,17 @@ final class FencedStateTest {
     /** Returns whether epoch 7 is rejected if epoch 8 claims the state while a write of epoch 7 is in transit. */
     private boolean isRefusedWhenClaimedMeanwhile() throws Exception {
         CountDownLatch arrived = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         bucket.onArrival = body -> {
             if (body.startsWith("7 ")) {
                 arrived.countDown();
-                awaited(goOn);
+                awaited(proceed);
             }
         };
         CompletableFuture<Boolean> refused = CompletableFuture.supplyAsync(() -> isRefused(SEVEN, "april "), threads);
         awaited(arrived);
         state.claim(EIGHT);
-        goOn.countDown();
+        proceed.countDown();
         return refused.get(20, TimeUnit.SECONDS);
     }
 

@@ -30,7 +30,7 @@ final class FencingPageTest {
         "coordinator-client, client/guide, java.md",
         "coordinator-test, test/guide, testing.md"
     })
-    void pageShowsWhatIsTested(String module, String folder, String name) throws IOException {
+    void pageShowsTheTestedCode(String module, String folder, String name) throws IOException {
         Path page = MODULE.resolveSibling("docs/guide").resolve(name);
         Map<String, String> regions = new TreeMap<>();
         for (String sources : List.of("src/test/java", "src/test/resources")) {
@@ -53,20 +53,20 @@ final class FencingPageTest {
             Files.writeString(page, DocumentedPage.update(Files.readString(page), regions));
         }
 
-        assertThat(DocumentedPage.of(Files.readString(page)).complaints(regions))
+        assertThat(DocumentedPage.of(Files.readString(page)).problems(regions))
                 .as("%s", page)
                 .isEmpty();
         assertThat(regions).isNotEmpty();
     }
 
     @Test
-    void blockLikeItsRegionIsInOrder() {
-        assertThat(complaints("Text.\n\n" + BLOCK)).isEmpty();
+    void blockThatEqualsItsRegionIsAccepted() {
+        assertThat(problems("Text.\n\n" + BLOCK)).isEmpty();
     }
 
     @Test
-    void changedBlockIsReportedWithWhatBelongsThere() {
-        assertThat(complaints("Text.\n\n" + BLOCK.replace("1", "2")))
+    void changedBlockIsReportedWithTheExpectedCode() {
+        assertThat(problems("Text.\n\n" + BLOCK.replace("1", "2")))
                 .singleElement()
                 .asString()
                 .startsWith("line 3: the block differs from the region A.java: b")
@@ -75,11 +75,11 @@ final class FencingPageTest {
 
     @Test
     void blockOfNoRegionIsReported() {
-        assertThat(complaints(BLOCK + "```java\nint d;\n```\n"))
+        assertThat(problems(BLOCK + "```java\nint d;\n```\n"))
                 .singleElement()
                 .asString()
                 .startsWith("line 7: say before the block");
-        assertThat(complaints(BLOCK + BLOCK.replace("A.java: b", "A.java: e")))
+        assertThat(problems(BLOCK + BLOCK.replace("A.java: b", "A.java: e")))
                 .singleElement()
                 .asString()
                 .startsWith("line 7: there is no region A.java: e");
@@ -87,17 +87,17 @@ final class FencingPageTest {
 
     @Test
     void regionThatIsShownNowhereIsReported() {
-        assertThat(complaints("Text.\n")).containsExactly("the region A.java: b is not on the page");
+        assertThat(problems("Text.\n")).containsExactly("the region A.java: b is not on the page");
     }
 
     @Test
     void proseNeedsNoRegion() {
-        assertThat(complaints(BLOCK + "```text\nPUT /entries/1\n```\n\n```\na\n```\n"))
+        assertThat(problems(BLOCK + "```text\nPUT /entries/1\n```\n\n```\na\n```\n"))
                 .isEmpty();
     }
 
-    private static List<String> complaints(String markdown) {
-        return DocumentedPage.of(markdown).complaints(DocumentedPage.regions("A.java", SOURCE));
+    private static List<String> problems(String markdown) {
+        return DocumentedPage.of(markdown).problems(DocumentedPage.regions("A.java", SOURCE));
     }
 
     private static Path module() {

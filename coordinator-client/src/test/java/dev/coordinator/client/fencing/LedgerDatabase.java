@@ -57,7 +57,7 @@ final class LedgerDatabase implements AutoCloseable {
         return Long.parseLong(column("SELECT epoch FROM fence").get(0));
     }
 
-    boolean someoneWaits() throws SQLException {
+    boolean hasBlockedSession() throws SQLException {
         return !column("SELECT blocker_id FROM information_schema.sessions WHERE blocker_id IS NOT NULL")
                 .isEmpty();
     }

@@ -84,7 +84,7 @@ final class LedgerPostingTest {
     }
 
     @Test
-    void whatWasRefusedIsPostedOnceInTheNextReign() throws Exception {
+    void refusedEntryIsPostedOnceInTheNextEpoch() throws Exception {
         ledger.claim(new Epoch(8));
         inbox.queue.add(MARCH);
         node.script = until(7, primary(9));

@@ -53,7 +53,7 @@ final class LedgerServiceTest {
     }
 
     @Test
-    void whoMakesAnEpochUpLocksNobodyOut() throws Exception {
+    void forgedEpochDoesNotLockOutThePrimary() throws Exception {
         String forged = new Issuer("k1").sign(cluster.header(), claims((1L << 53) - 1));
 
         assertThatThrownBy(() -> service.post(forged, MARCH)).isInstanceOf(TokenRefusedException.class);

@@ -29,18 +29,18 @@ record Race(List<Integer> accepted) {
     static Race run(Write write) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(EPOCHS, task -> new Thread(task, "fencing-race"));
         try {
-            List<Callable<Integer>> reigns = new ArrayList<>();
+            List<Callable<Integer>> writers = new ArrayList<>();
             CountDownLatch begin = new CountDownLatch(0);
             for (int epoch = 1; epoch <= EPOCHS; epoch++) {
                 Epoch own = new Epoch(epoch);
                 CountDownLatch previous = begin;
-                CountDownLatch midst = new CountDownLatch(WRITES / 4);
-                reigns.add(() -> reign(write, own, previous, midst));
-                begin = midst;
+                CountDownLatch started = new CountDownLatch(WRITES / 4);
+                writers.add(() -> writeUntilRefused(write, own, previous, started));
+                begin = started;
             }
             List<Integer> accepted = new ArrayList<>();
-            for (Future<Integer> reign : threads.invokeAll(reigns, 60, TimeUnit.SECONDS)) {
-                accepted.add(reign.get());
+            for (Future<Integer> writeUntilRefused : threads.invokeAll(writers, 60, TimeUnit.SECONDS)) {
+                accepted.add(writeUntilRefused.get());
             }
             return new Race(accepted);
         } finally {
@@ -48,7 +48,8 @@ record Race(List<Integer> accepted) {
         }
     }
 
-    private static int reign(Write write, Epoch epoch, CountDownLatch begin, CountDownLatch midst) throws Exception {
+    private static int writeUntilRefused(Write write, Epoch epoch, CountDownLatch begin, CountDownLatch started)
+            throws Exception {
         if (!begin.await(20, TimeUnit.SECONDS)) {
             throw new IllegalStateException("the epoch before " + epoch + " never began");
         }
@@ -58,7 +59,7 @@ record Race(List<Integer> accepted) {
             } catch (FencedException e) {
                 return number - 1;
             }
-            midst.countDown();
+            started.countDown();
         }
         return WRITES;
     }

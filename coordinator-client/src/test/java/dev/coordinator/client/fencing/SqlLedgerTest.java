@@ -57,7 +57,7 @@ final class SqlLedgerTest {
     }
 
     @Test
-    void writerOfTheSameReignGoesOn() throws Exception {
+    void writerOfTheSameEpochContinues() throws Exception {
         ledger.claim(SEVEN);
         ledger.post(SEVEN, MARCH);
         ledger.post(SEVEN, APRIL);
@@ -87,11 +87,11 @@ final class SqlLedgerTest {
     }
 
     @Test
-    void claimWaitsForTheWriteThatIsUnderWayAndThenSeesIt() throws Exception {
+    void claimWaitsForAWriteInProgressAndThenSeesIt() throws Exception {
         try (Connection late = database.begin()) {
             SqlFence.pass(late, "billing", SEVEN);
             CompletableFuture<Long> seen = CompletableFuture.supplyAsync(this::claimAndReadBalance, threads);
-            await().until(database::someoneWaits);
+            await().until(database::hasBlockedSession);
 
             late.createStatement().executeUpdate("UPDATE account SET cents = 500 WHERE name = 'rent'");
             late.commit();
@@ -105,7 +105,7 @@ final class SqlLedgerTest {
         try (Connection claim = database.begin()) {
             SqlFence.pass(claim, "billing", EIGHT);
             CompletableFuture<Boolean> refused = CompletableFuture.supplyAsync(() -> isRefused(SEVEN, MARCH), threads);
-            await().until(database::someoneWaits);
+            await().until(database::hasBlockedSession);
 
             claim.commit();
 
@@ -119,7 +119,7 @@ final class SqlLedgerTest {
         try (Connection claim = database.begin()) {
             SqlFence.pass(claim, "billing", EIGHT);
             CompletableFuture<Boolean> refused = CompletableFuture.supplyAsync(() -> isRefused(SEVEN, MARCH), threads);
-            await().until(database::someoneWaits);
+            await().until(database::hasBlockedSession);
 
             claim.rollback();
 
@@ -129,7 +129,7 @@ final class SqlLedgerTest {
     }
 
     @Test
-    void racingReignsFollowOneAnother() throws Exception {
+    void concurrentEpochsWriteInOrder() throws Exception {
         Race race =
                 Race.run((epoch, number) -> ledger.post(epoch, new SqlLedger.Entry(epoch + "/" + number, "rent", 1)));
 
@@ -147,7 +147,7 @@ final class SqlLedgerTest {
     }
 
     @Test
-    void fenceWithoutARowLetsNobodyThrough() throws Exception {
+    void fenceWithoutARowRefusesEveryWriter() throws Exception {
         database.execute("DELETE FROM fence");
 
         assertThatThrownBy(() -> ledger.post(SEVEN, MARCH))

@@ -24,7 +24,7 @@ final class FencingVerifierTest {
             .withClock(() -> NOW);
 
     @Test
-    void whatTheClusterHasSignedIsBelieved() throws Exception {
+    void tokenSignedByTheClusterIsAccepted() throws Exception {
         FencingToken token = verifier.verify("billing", CLUSTER.sign(CLUSTER.header(), CLAIMS));
 
         assertThat(token)
@@ -33,8 +33,8 @@ final class FencingVerifierTest {
 
     @ParameterizedTest
     @MethodSource("claims")
-    void whatIsSignedAndSaysSomethingElseIsRefused(String output, String instead, String reason) {
-        String token = CLUSTER.sign(CLUSTER.header(), CLAIMS.replace(output, instead));
+    void signedTokenWithWrongClaimsIsRefused(String original, String replacement, String reason) {
+        String token = CLUSTER.sign(CLUSTER.header(), CLAIMS.replace(original, replacement));
 
         refused(token, reason);
     }
@@ -56,8 +56,8 @@ final class FencingVerifierTest {
 
     @ParameterizedTest
     @MethodSource("headers")
-    void whichAlgorithmIsGoodDoesNotFollowFromTheToken(String output, String instead, String reason) {
-        refused(CLUSTER.sign(CLUSTER.header().replace(output, instead), CLAIMS), reason);
+    void tokenWithAnotherAlgorithmOrHeaderIsRefused(String original, String replacement, String reason) {
+        refused(CLUSTER.sign(CLUSTER.header().replace(original, replacement), CLAIMS), reason);
     }
 
     static Stream<Arguments> headers() {
@@ -71,12 +71,12 @@ final class FencingVerifierTest {
     }
 
     @Test
-    void whatSomebodyElseHasSignedIsRefused() {
+    void tokenSignedByAnotherKeyIsRefused() {
         refused(new Issuer("k1").sign(CLUSTER.header(), CLAIMS), "signature");
     }
 
     @Test
-    void aSignatureOfZerosIsNone() {
+    void signatureOfZerosIsRefused() {
         String token = CLUSTER.sign(CLUSTER.header(), CLAIMS);
 
         refused(token.substring(0, token.lastIndexOf('.') + 1) + Issuer.base64(new byte[64]), "signature");
@@ -102,7 +102,7 @@ final class FencingVerifierTest {
     }
 
     @Test
-    void aClockThatIsAheadIsAllowedForWhereThatIsSaid() throws Exception {
+    void configuredClockSkewIsTolerated() throws Exception {
         String token = CLUSTER.sign(CLUSTER.header(), CLAIMS.replace("1800000060", "1799999995"));
 
         refused(token, "expired");
@@ -113,12 +113,12 @@ final class FencingVerifierTest {
     }
 
     @Test
-    void withoutKeysNothingIsKnownOfAToken() {
-        FencingVerifier blind = FencingVerifier.of("c1", "ledger", VerificationKeys.from(() -> {
+    void failureToReadTheKeysIsAnIoException() {
+        FencingVerifier withoutKeys = FencingVerifier.of("c1", "ledger", VerificationKeys.from(() -> {
             throw new IOException("no network");
         }));
 
-        assertThatThrownBy(() -> blind.verify("billing", CLUSTER.sign(CLUSTER.header(), CLAIMS)))
+        assertThatThrownBy(() -> withoutKeys.verify("billing", CLUSTER.sign(CLUSTER.header(), CLAIMS)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("no network");
     }

@@ -41,7 +41,7 @@ final class VerificationKeysTest {
     }
 
     @Test
-    void anUnknownKeyIsLookedForOnceInTenSeconds() throws IOException {
+    void unknownKeyCausesOneReadInTenSeconds() throws IOException {
         keys.find("k1");
         set = "{\"keys\":[" + FIRST.jwk() + "," + SECOND.jwk() + "]}";
 
@@ -54,7 +54,7 @@ final class VerificationKeysTest {
     }
 
     @Test
-    void whatIsKnownIsUsedOnWhileNothingCanBeRead() throws IOException {
+    void knownKeysAreUsedWhileReadingFails() throws IOException {
         keys.find("k1");
         fails = true;
         pass(86_400);
@@ -64,14 +64,14 @@ final class VerificationKeysTest {
     }
 
     @Test
-    void keysOfOtherKindsArePassedOver() throws IOException {
+    void keysOfOtherKindsAreSkipped() throws IOException {
         set = "{\"keys\":[{\"kty\":\"RSA\",\"n\":\"AQAB\",\"e\":\"AQAB\"}," + FIRST.jwk() + "]}";
 
         assertThat(keys.find("k1")).isPresent();
     }
 
     @Test
-    void whatIsNoSetIsNamed() {
+    void invalidKeySetIsReported() {
         set = "<html>";
 
         assertThatThrownBy(() -> keys.find("k1"))
@@ -81,7 +81,7 @@ final class VerificationKeysTest {
 
     @Test
     @Timeout(20)
-    void responseThatStopsHalfWayIsGivenUp() throws IOException {
+    void stalledResponseTimesOut() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 100);

@@ -23,32 +23,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The certificate names n1.example, *.pods.example, the addresses 10.0.0.1 and fd00::1, and the domain 10.0.0.3. */
 final class HostnameVerifyingTrustManagerTest {
 
-    private final Java java = new Java();
-    private final HostnameVerifyingTrustManager peer = new HostnameVerifyingTrustManager(java);
+    private final RecordingTrustManager delegate = new RecordingTrustManager();
+    private final HostnameVerifyingTrustManager peer = new HostnameVerifyingTrustManager(delegate);
 
     @ParameterizedTest
     @ValueSource(strings = {"n1.example", "N1.Example", "10.0.0.1"})
-    void aNameThatIsThereIsNotLookedForByJava(String host) throws Exception {
+    void exactNameInTheCertificateSkipsTheJdksHostCheck(String host) throws Exception {
         SSLEngine engine = engine(host);
 
         peer.checkServerTrusted(chain(), "EC", engine);
 
-        assertThat(java.askedToIdentifyBy).containsExactly("");
+        assertThat(delegate.algorithms).containsExactly("");
         assertThat(engine.getSSLParameters().getEndpointIdentificationAlgorithm())
                 .isEqualTo("HTTPS");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"n2.example", "example", "a.pods.example", "10.0.0.2", "10.0.0.3", "n1", "fd00::1"})
-    void whetherAnyOtherWillDoIsForJavaToSay(String host) throws Exception {
+    void otherNamesAreCheckedByTheJdk(String host) throws Exception {
         peer.checkServerTrusted(chain(), "EC", engine(host));
 
-        assertThat(java.askedToIdentifyBy).containsExactly("HTTPS");
+        assertThat(delegate.algorithms).containsExactly("HTTPS");
     }
 
     @Test
-    void whomJavaDoesNotTrustIsNotTrustedForTheName() throws Exception {
-        java.trusts = false;
+    void untrustedCertificateIsRejectedDespiteItsName() throws Exception {
+        delegate.trusts = false;
         SSLEngine engine = engine("n1.example");
 
         assertThatThrownBy(() -> peer.checkServerTrusted(chain(), "EC", engine))
@@ -73,15 +73,15 @@ final class HostnameVerifyingTrustManagerTest {
     }
 
     /** Records the algorithm by which it should identify the peer. */
-    private static final class Java extends X509ExtendedTrustManager {
+    private static final class RecordingTrustManager extends X509ExtendedTrustManager {
 
-        final List<String> askedToIdentifyBy = new ArrayList<>();
+        final List<String> algorithms = new ArrayList<>();
         boolean trusts = true;
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
                 throws CertificateException {
-            askedToIdentifyBy.add(engine.getSSLParameters().getEndpointIdentificationAlgorithm());
+            algorithms.add(engine.getSSLParameters().getEndpointIdentificationAlgorithm());
             if (!trusts) {
                 throw new CertificateException("not trusted");
             }

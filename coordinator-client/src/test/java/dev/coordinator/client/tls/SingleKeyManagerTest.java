@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 /** Uses certificates of Java's trust store, because each names itself as its issuer. */
 final class SingleKeyManagerTest {
 
-    private static final Principal STRANGER = new X500Principal("CN=stranger");
+    private static final Principal OTHER_ISSUER = new X500Principal("CN=stranger");
 
     private final List<X509Certificate> chain = certificates().limit(2).toList();
     private final PrivateKey key = key("EC");
     private final SingleKeyManager credential = new SingleKeyManager(new KeyAndChain(chain, key));
 
     @Test
-    void itIsShownToWhoTrustsAnIssuerOfItsChain() {
+    void certificateIsSentToAServerThatTrustsAnIssuerOfItsChain() {
         for (X509Certificate each : chain) {
-            Principal[] trusted = {STRANGER, each.getIssuerX500Principal()};
+            Principal[] trusted = {OTHER_ISSUER, each.getIssuerX500Principal()};
             Optional<String> shown =
                     Optional.ofNullable(credential.chooseEngineClientAlias(new String[] {"RSA", "EC"}, trusted, null));
             String alias = shown.orElseThrow();
@@ -40,7 +40,7 @@ final class SingleKeyManagerTest {
     }
 
     @Test
-    void itIsShownToWhoNamesNoIssuer() {
+    void certificateIsSentToAServerThatNamesNoIssuer() {
         assertThat(credential.chooseEngineClientAlias(new String[] {"EC"}, null, null))
                 .isNotNull();
         assertThat(credential.chooseClientAlias(new String[] {"EC"}, new Principal[0], null))
@@ -49,8 +49,8 @@ final class SingleKeyManagerTest {
     }
 
     @Test
-    void itIsNotShownToOthers() {
-        assertThat(credential.chooseEngineClientAlias(new String[] {"EC"}, new Principal[] {STRANGER}, null))
+    void certificateIsNotSentToOtherServers() {
+        assertThat(credential.chooseEngineClientAlias(new String[] {"EC"}, new Principal[] {OTHER_ISSUER}, null))
                 .isNull();
         assertThat(credential.chooseEngineClientAlias(new String[] {"RSA", "EdDSA"}, null, null))
                 .isNull();
@@ -60,7 +60,7 @@ final class SingleKeyManagerTest {
     }
 
     @Test
-    void itServesNobody() {
+    void certificateIsNeverUsedForAServer() {
         assertThat(credential.chooseServerAlias("EC", null, null)).isNull();
         assertThat(credential.getServerAliases("EC", null)).isNull();
     }
