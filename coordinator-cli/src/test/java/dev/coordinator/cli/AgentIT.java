@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code coordctl agent} before three nodes, used by curl and by the client library over its sockets. */
+/** {@code coordctl agent} in front of three nodes, used by curl and by the client library over its sockets. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class AgentIT {
 
@@ -67,14 +67,14 @@ class AgentIT {
         await().atMost(ClusterFixture.PATIENCE).until(() -> checkIn("b").contains("\"role\":\"ROLE_STANDBY\""));
         assertThat(Files.readString(cluster.file("member.log"))).doesNotContain("EPOCH_ENDED");
 
-        // The lease is handed over by the library's word, and the waiting one is called by news of it.
+        // The library client gives up the lease, and that change ends the long poll of the standby.
         Process waiting = curl("-X", "POST", url("patient") + "?wait=30s");
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> cluster.run("instances", "billing") == 0
                         && cluster.output().contains("patient"));
         member.destroy();
         assertThat(member.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(said(waiting)).contains("\"role\":\"ROLE_STANDBY\"");
+        assertThat(printed(waiting)).contains("\"role\":\"ROLE_STANDBY\"");
         await().atMost(ClusterFixture.PATIENCE).until(() -> checkIn("b").contains("\"role\":\"ROLE_PRIMARY\""));
 
         agent.destroy();
@@ -94,7 +94,7 @@ class AgentIT {
                 .orElseThrow();
     }
 
-    /** At each node, as the nodes count them. */
+    /** Number of sessions at each node, as the nodes report it. */
     private static List<Integer> sessions() throws IOException, InterruptedException {
         assertThat(cluster.run("cluster", "status", "-o", "json")).isZero();
         return SESSIONS.matcher(cluster.output())
@@ -112,7 +112,7 @@ class AgentIT {
     }
 
     private static String checkIn(String instance) throws IOException, InterruptedException {
-        return said(curl("-X", "POST", url(instance)));
+        return printed(curl("-X", "POST", url(instance)));
     }
 
     private static Process curl(String... arguments) throws IOException {
@@ -122,7 +122,7 @@ class AgentIT {
         return cluster.started(ClusterFixture.surrounded(Map.of(), command.toArray(String[]::new)));
     }
 
-    private static String said(Process process) throws IOException {
+    private static String printed(Process process) throws IOException {
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -153,7 +153,7 @@ class BackupTest {
         }
     }
 
-    /** As many bytes as would begin a record, and fewer: a restore rejects both. */
+    /** Trailing bytes are rejected whether or not they are enough to begin a record, as in a restore. */
     @Test
     void bytesAfterTheEndAreDetected() throws IOException {
         sends(HEADER);

@@ -49,11 +49,11 @@ class BenchIT {
     @Test
     void everyBenchmarkCountsItsRequestsAndDeletesItsPools() throws Exception {
         assertThat(number(bench("registration", "--pools", "40"), "answered")).isEqualTo(120);
-        for (String way : new String[] {"session", "unary"}) {
+        for (String callStyle : new String[] {"session", "unary"}) {
             JsonObject closed = bench(
                     "check-ins",
                     "--by",
-                    way,
+                    callStyle,
                     "--pools",
                     "20",
                     "--in-flight",

@@ -30,7 +30,7 @@ class ClusterChangesTest extends ThreeNodeTestCase {
     @Test
     void replaceAddsTheNewNodeBeforeItRemovesTheOld() {
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
-        two.answers(ClusterServiceGrpc.getStatusMethod(), question -> joining(looks.incrementAndGet()));
+        two.answers(ClusterServiceGrpc.getStatusMethod(), question -> joining(polls.incrementAndGet()));
         two.answers(ClusterOperationsServiceGrpc.getAddNodeMethod(), question -> AddNodeResponse.getDefaultInstance());
         two.answers(ClusterOperationsServiceGrpc.getRemoveNodeMethod(), question -> {
             assertThat(two.requests(AddNodeRequest.class)).hasSize(1);
@@ -119,7 +119,7 @@ class ClusterChangesTest extends ThreeNodeTestCase {
         both();
         two.answers(ClusterOperationsServiceGrpc.getMoveNodeMethod(), question -> {
             two.answers(ClusterServiceGrpc.getStatusMethod(), asked -> {
-                if (looks.incrementAndGet() == 2) {
+                if (polls.incrementAndGet() == 2) {
                     answer(four, status("n3", NodeRole.NODE_ROLE_FOLLOWER));
                 }
                 return status("n2", NodeRole.NODE_ROLE_LEADER)

@@ -209,8 +209,8 @@ final class ClusterFixture implements AutoCloseable {
         new ProcessBuilder("kill", "-" + name, Long.toString(process)).start().waitFor();
     }
 
-    /** The guards of this cluster's programs. */
-    List<ProcessHandle> guards() {
+    /** The watchdogs of this cluster's programs. */
+    List<ProcessHandle> watchdogs() {
         return processes().stream()
                 .filter(process -> process.info().commandLine().orElse("").endsWith("primary-guard"))
                 .toList();
@@ -222,7 +222,7 @@ final class ClusterFixture implements AutoCloseable {
                 .toList();
     }
 
-    /** Command line and environment, where guards have their lock. */
+    /** Command line and environment, where watchdogs have their lock. */
     static String commandLineAndEnvironment(ProcessHandle process) {
         String commandLine = process.info().commandLine().orElse("");
         try {

@@ -73,7 +73,7 @@ class ClusterTest extends ThreeNodeTestCase {
     @Test
     void aChangeIsSentToTheLeaderAndFollowedToItsEnd() {
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
-        two.answers(ClusterServiceGrpc.getStatusMethod(), question -> joining(looks.incrementAndGet()));
+        two.answers(ClusterServiceGrpc.getStatusMethod(), question -> joining(polls.incrementAndGet()));
         two.answers(ClusterOperationsServiceGrpc.getAddNodeMethod(), question -> AddNodeResponse.getDefaultInstance());
 
         golden.check(0, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--comment", "growing"));
@@ -166,7 +166,7 @@ class ClusterTest extends ThreeNodeTestCase {
                         ClusterServiceGrpc.getStatusMethod(),
                         asked -> allUp("n3", NodeRole.NODE_ROLE_FOLLOWER, three)
                                 .setDraining(true)
-                                .setSessions(looks.getAndIncrement() == 0 ? 2 : 0)
+                                .setSessions(polls.getAndIncrement() == 0 ? 2 : 0)
                                 .build());
                 return DrainNodeResponse.getDefaultInstance();
             });

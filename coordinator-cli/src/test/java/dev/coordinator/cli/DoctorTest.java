@@ -87,7 +87,7 @@ class DoctorTest {
         golden.check(2, cli.run("doctor", "--observe", "6m"));
     }
 
-    /** Nothing is applied there but what doctor itself requests, and a time stamp is two seconds past the one before at most. */
+    /** An idle cluster applies only the reads of doctor, and each advances cluster time by at most two seconds. */
     @Test
     void theClockOfAnIdleClusterIsNotReportedAsSlow() {
         answer("n1");

@@ -74,13 +74,13 @@ class EveryCommandIT {
         helps();
         completes();
         setsAPoolUp();
-        looksAtIt();
+        showsThePool();
         movesThePrimary();
-        holdsThingsBack();
-        speaksAsAnInstance();
+        pausesAndCordons();
+        checksInAsAnInstance();
         changesTheNodes();
         makesFiles();
-        putsLoadOnIt();
+        runsBenchmarks();
         deletesThePool();
 
         softly.assertThat(tried).containsExactlyElementsOf(known);
@@ -88,15 +88,15 @@ class EveryCommandIT {
     }
 
     private void helps() throws Exception {
-        sees(0, "coordctl \\S+", "version");
-        sees(0, "switchover", "help");
-        sees(0, "--unsafe-now", "failover", "--help");
+        expect(0, "coordctl \\S+", "version");
+        expect(0, "switchover", "help");
+        expect(0, "--unsafe-now", "failover", "--help");
         for (String group : List.of("backup", "bench", "cluster", "debug")) {
-            sees(2, group, group);
+            expect(2, group, group);
         }
     }
 
-    /** As bash does at a Tab. */
+    /** Requests completions as bash does on Tab. */
     private void completes() throws Exception {
         String coordctl = ClusterFixture.BIN.resolve("coordctl").toString();
         assertThat(cli.runBash(
@@ -110,59 +110,59 @@ class EveryCommandIT {
     }
 
     private void setsAPoolUp() throws Exception {
-        sees(0, POOL, "pool", "set", POOL, "--check-in-interval", "1s", "--lease-ttl", "20s");
+        expect(0, POOL, "pool", "set", POOL, "--check-in-interval", "1s", "--lease-ttl", "20s");
         for (String instance : List.of("app-a", "app-b")) {
             cluster.start(instance + ".log", "join", POOL, instance, "--address", "10.0.0.1:8080", "--label", "zone=a");
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() ->
                             Files.readString(cluster.file(instance + ".log")).contains("epoch="));
         }
-        sees(0, "lease-ttl +20s +30s", "pool", "set", POOL, "--lease-ttl", "30s", "--dry-run");
+        expect(0, "lease-ttl +20s +30s", "pool", "set", POOL, "--lease-ttl", "30s", "--dry-run");
     }
 
-    private void looksAtIt() throws Exception {
-        sees(0, ALL_NODES, "status");
-        sees(0, "orders .*app-a +1 ", "pools");
-        sees(0, "app-a .*app-b", "pool", POOL);
-        sees(0, "app-b .* zone=a", "instances", POOL, "-o", "wide");
-        sees(0, "app-a ", "history", POOL);
-        sees(0, "app-a .*app-b", "explain", POOL);
-        seesUntil("app-a", "orders .*app-a", "watch", POOL);
+    private void showsThePool() throws Exception {
+        expect(0, ALL_NODES, "status");
+        expect(0, "orders .*app-a +1 ", "pools");
+        expect(0, "app-a .*app-b", "pool", POOL);
+        expect(0, "app-b .* zone=a", "instances", POOL, "-o", "wide");
+        expect(0, "app-a ", "history", POOL);
+        expect(0, "app-a .*app-b", "explain", POOL);
+        expectUntil("app-a", "orders .*app-a", "watch", POOL);
         cli.runFullScreen(List.of(new Typed(POOL, "q")), "top");
         tried.add("top");
         // On a busy machine the disk may be a problem.
         TerminalResult doctor = cli.runOnTerminal(COLUMNS, "doctor");
-        judge(doctor, doctor.text().contains(" problem ") ? 1 : 0, "", "doctor");
+        checkResult(doctor, doctor.text().contains(" problem ") ? 1 : 0, "", "doctor");
     }
 
     private void movesThePrimary() throws Exception {
         String reason = "the node is to be repaired, see https://example.org/machines/n1/repairs/2026-0017";
-        sees(0, "app-a .*app-b", "switchover", POOL, "--dry-run");
-        sees(0, "app-b .*\\b2\\b", "switchover", POOL, "--to", "app-b", "--comment", reason);
-        sees(3, "app-missing", "switchover", POOL, "--to", "app-missing");
-        sees(0, "\\d{4}-\\d\\d-\\d\\dT", "switchover", POOL, "--at", "in 2h");
-        sees(0, "", "switchover", POOL, "--cancel");
-        sees(0, "app-b", "call-off", POOL);
-        sees(0, "app-a .*\\b3\\b", "failover", POOL, "--comment", "北京的节点坏了，请换一台机器，谢谢大家的帮助");
-        sees(0, reason, "history", POOL);
+        expect(0, "app-a .*app-b", "switchover", POOL, "--dry-run");
+        expect(0, "app-b .*\\b2\\b", "switchover", POOL, "--to", "app-b", "--comment", reason);
+        expect(3, "app-missing", "switchover", POOL, "--to", "app-missing");
+        expect(0, "\\d{4}-\\d\\d-\\d\\dT", "switchover", POOL, "--at", "in 2h");
+        expect(0, "", "switchover", POOL, "--cancel");
+        expect(0, "app-b", "call-off", POOL);
+        expect(0, "app-a .*\\b3\\b", "failover", POOL, "--comment", "北京的节点坏了，请换一台机器，谢谢大家的帮助");
+        expect(0, reason, "history", POOL);
     }
 
-    private void holdsThingsBack() throws Exception {
-        sees(0, "10m", "pause", POOL, "--for", "10m", "--comment", "network");
-        sees(0, "network", "pool", POOL);
-        sees(0, POOL, "resume", POOL);
-        sees(0, "app-b .*10m", "cordon", POOL, "app-b", "--for", "10m");
-        sees(0, "app-b", "uncordon", POOL, "app-b");
-        sees(0, "app-b", "evict", POOL, "app-b", "--yes");
+    private void pausesAndCordons() throws Exception {
+        expect(0, "10m", "pause", POOL, "--for", "10m", "--comment", "network");
+        expect(0, "network", "pool", POOL);
+        expect(0, POOL, "resume", POOL);
+        expect(0, "app-b .*10m", "cordon", POOL, "app-b", "--for", "10m");
+        expect(0, "app-b", "uncordon", POOL, "app-b");
+        expect(0, "app-b", "evict", POOL, "app-b", "--yes");
     }
 
-    private void speaksAsAnInstance() throws Exception {
+    private void checksInAsAnInstance() throws Exception {
         String sockets = Files.createDirectory(cluster.file("s")).toString();
         String state = path("state");
-        sees(0, "job-1", "check-in", "billing", "job-1");
-        sees(0, "job-1", "leave", "billing", "job-1");
-        seesUntil("PRIMARY", "PRIMARY +epoch=\\d+ .* left", "join", "billing", "job-2");
-        seesUntil(
+        expect(0, "job-1", "check-in", "billing", "job-1");
+        expect(0, "job-1", "leave", "billing", "job-1");
+        expectUntil("PRIMARY", "PRIMARY +epoch=\\d+ .* left", "join", "billing", "job-2");
+        expectUntil(
                 "program runs",
                 "program runs",
                 "run",
@@ -176,7 +176,7 @@ class EveryCommandIT {
                 "sh",
                 "-c",
                 "echo program runs; exec sleep 60");
-        seesUntil("http.sock", "api.sock", "agent", "--sockets", sockets);
+        expectUntil("http.sock", "api.sock", "agent", "--sockets", sockets);
     }
 
     private void changesTheNodes() throws Exception {
@@ -185,18 +185,18 @@ class EveryCommandIT {
         int fifth = nodes.startJoining();
         List<String> addressed = List.of("--api", nodes.api(fourth), "--raft", nodes.raft(fourth), "--timeout", "40s");
         List<String> later = List.of("--api", nodes.api(fifth), "--raft", nodes.raft(fifth), "--timeout", "40s");
-        sees(0, ALL_NODES, "cluster", "status");
-        sees(0, "n3 .*\\b4\\b", with(addressed, "cluster", "add", "n3"));
-        sees(0, "n3", with(addressed, "cluster", "move", "n3"));
-        sees(0, "n3 .*\\b4\\b", with(later, "cluster", "replace", "n3", "n4"));
-        sees(0, "n4 .*\\b3\\b", "cluster", "remove", "n4");
-        sees(0, "n\\d .*n\\d ", "cluster", "transfer-leader");
-        sees(0, "n1", "cluster", "drain", "n1");
-        sees(0, "n1", "cluster", "drain", "n1", "--undo");
-        sees(0, "n3 .*n4 ", "cluster", "history");
-        sees(0, " n1 ", "cluster", "keys");
-        sees(0, "", "cluster", "rotate-keys", "--yes");
-        sees(0, "", "cluster", "finalize-upgrade");
+        expect(0, ALL_NODES, "cluster", "status");
+        expect(0, "n3 .*\\b4\\b", with(addressed, "cluster", "add", "n3"));
+        expect(0, "n3", with(addressed, "cluster", "move", "n3"));
+        expect(0, "n3 .*\\b4\\b", with(later, "cluster", "replace", "n3", "n4"));
+        expect(0, "n4 .*\\b3\\b", "cluster", "remove", "n4");
+        expect(0, "n\\d .*n\\d ", "cluster", "transfer-leader");
+        expect(0, "n1", "cluster", "drain", "n1");
+        expect(0, "n1", "cluster", "drain", "n1", "--undo");
+        expect(0, "n3 .*n4 ", "cluster", "history");
+        expect(0, " n1 ", "cluster", "keys");
+        expect(0, "", "cluster", "rotate-keys", "--yes");
+        expect(0, "", "cluster", "finalize-upgrade");
     }
 
     private static String[] with(List<String> options, String... command) {
@@ -205,50 +205,50 @@ class EveryCommandIT {
 
     private void makesFiles() throws Exception {
         String backup = path("monday.backup");
-        sees(0, "monday\\.backup", "backup", "save", backup);
-        sees(0, "monday\\.backup", "backup", "verify", backup);
+        expect(0, "monday\\.backup", "backup", "save", backup);
+        expect(0, "monday\\.backup", "backup", "verify", backup);
         // It prints commands to be copied, which are not wrapped.
-        judge(
+        checkResult(
                 cli.runOnTerminal(120, "backup", "restore", backup),
                 0,
                 "coordinator-server ",
                 "backup",
                 "restore",
                 backup);
-        sees(0, "bundle\\.zip", "debug", "bundle", "--out", path("bundle.zip"));
-        sees(0, "ops\\.crt", "certs", path("pki"), "--node", "n1=n1.example", "--client", "ops");
-        sees(0, "hash: sha256:[0-9a-f]{64}", "token", "--out", path("token"));
+        expect(0, "bundle\\.zip", "debug", "bundle", "--out", path("bundle.zip"));
+        expect(0, "ops\\.crt", "certs", path("pki"), "--node", "n1=n1.example", "--client", "ops");
+        expect(0, "hash: sha256:[0-9a-f]{64}", "token", "--out", path("token"));
     }
 
-    private void putsLoadOnIt() throws Exception {
+    private void runsBenchmarks() throws Exception {
         List<String> few = List.of("--among-others", "--pools", "5", "--in-flight", "5");
-        sees(0, "\\d", with(few, "bench", "check-ins", "--warm-up", "0", "--duration", "1s"));
-        sees(0, "\\b15\\b", with(few, "bench", "registration"));
-        sees(0, "\\b2\\b", "bench", "failover", "--among-others", "--moves", "2");
-        sees(0, "\\b15\\b", with(few, "bench", "watchers", "--watchers", "3"));
-        sees(0, "", "bench", "clean");
+        expect(0, "\\d", with(few, "bench", "check-ins", "--warm-up", "0", "--duration", "1s"));
+        expect(0, "\\b15\\b", with(few, "bench", "registration"));
+        expect(0, "\\b2\\b", "bench", "failover", "--among-others", "--moves", "2");
+        expect(0, "\\b15\\b", with(few, "bench", "watchers", "--watchers", "3"));
+        expect(0, "", "bench", "clean");
     }
 
     private void deletesThePool() throws Exception {
         List<Typed> confirmed = List.of(new Typed(POOL, POOL + "\n"));
-        judge(cli.runTyping(confirmed, COLUMNS, "pool", "delete", POOL), 0, POOL, "pool", "delete", POOL);
-        sees(0, POOL, "pools");
+        checkResult(cli.runTyping(confirmed, COLUMNS, "pool", "delete", POOL), 0, POOL, "pool", "delete", POOL);
+        expect(0, POOL, "pools");
     }
 
     private String path(String name) {
         return cluster.file(name).toString();
     }
 
-    private void sees(int status, String pattern, String... command) throws Exception {
-        judge(cli.runOnTerminal(COLUMNS, command), status, pattern, command);
+    private void expect(int status, String pattern, String... command) throws Exception {
+        checkResult(cli.runOnTerminal(COLUMNS, command), status, pattern, command);
     }
 
     /** For a command that continues until Ctrl-C, which is typed once it has shown this text. */
-    private void seesUntil(String text, String pattern, String... command) throws Exception {
-        judge(cli.runUntil(text, COLUMNS, command), 130, pattern, command);
+    private void expectUntil(String text, String pattern, String... command) throws Exception {
+        checkResult(cli.runUntil(text, COLUMNS, command), 130, pattern, command);
     }
 
-    private void judge(TerminalResult seen, int status, String pattern, String... command) throws IOException {
+    private void checkResult(TerminalResult seen, int status, String pattern, String... command) throws IOException {
         String line = String.join(" ", command);
         String output = "$ coordctl " + line + "\n" + String.join("\n", seen.lines()) + "\n(" + seen.status() + ")\n\n";
         Files.writeString(SEEN, output, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

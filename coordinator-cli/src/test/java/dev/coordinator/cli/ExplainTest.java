@@ -50,9 +50,9 @@ class ExplainTest {
     void predictedChangesAreListedInOrder() {
         answer(ExplainResponse.newBuilder()
                 .addText("If app-1 failed now, app-2 would be primary within 10m 33s.")
-                .addCourse(foretold(120_000, ChangeKind.CHANGE_KIND_VACATED, "app-1 is no longer primary"))
-                .addCourse(foretold(600_000, ChangeKind.CHANGE_KIND_RESUMED, "automatic failover is resumed"))
-                .addCourse(foretold(600_000, ChangeKind.CHANGE_KIND_DESIGNATED, "app-2 is chosen as primary")));
+                .addCourse(predicted(120_000, ChangeKind.CHANGE_KIND_VACATED, "app-1 is no longer primary"))
+                .addCourse(predicted(600_000, ChangeKind.CHANGE_KIND_RESUMED, "automatic failover is resumed"))
+                .addCourse(predicted(600_000, ChangeKind.CHANGE_KIND_DESIGNATED, "app-2 is chosen as primary")));
 
         golden.check(0, cli.run("explain", "orders"));
     }
@@ -61,13 +61,13 @@ class ExplainTest {
     void anOrdinaryFailoverListsNoPredictedChanges() {
         answer(ExplainResponse.newBuilder()
                 .addText("If app-1 failed now, app-2 would be primary within 2m 1s.")
-                .addCourse(foretold(120_000, ChangeKind.CHANGE_KIND_VACATED, "app-1 is no longer primary"))
-                .addCourse(foretold(120_000, ChangeKind.CHANGE_KIND_DESIGNATED, "app-2 is chosen as primary")));
+                .addCourse(predicted(120_000, ChangeKind.CHANGE_KIND_VACATED, "app-1 is no longer primary"))
+                .addCourse(predicted(120_000, ChangeKind.CHANGE_KIND_DESIGNATED, "app-2 is chosen as primary")));
 
         golden.check(0, cli.run("explain", "orders"));
     }
 
-    private static ForetoldChange foretold(long inMillis, ChangeKind kind, String text) {
+    private static ForetoldChange predicted(long inMillis, ChangeKind kind, String text) {
         return ForetoldChange.newBuilder()
                 .setInMs(inMillis)
                 .setChange(Change.newBuilder().setKind(kind).setText(text))

@@ -56,14 +56,14 @@ public final class FakeNode implements AutoCloseable {
         this(InsecureServerCredentials.create());
     }
 
-    /** One with these credentials, such as for TLS. */
+    /** Node with these credentials, such as for TLS. */
     public FakeNode(ServerCredentials credentials) {
         server = started(
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials));
         address = "127.0.0.1:" + server.getPort();
     }
 
-    /** One that listens at a Unix domain socket. */
+    /** Node that listens at a Unix domain socket. */
     public FakeNode(Path socket) {
         EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("fake-node", true));
         server = started(NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
@@ -82,7 +82,7 @@ public final class FakeNode implements AutoCloseable {
         };
         try {
             return builder.fallbackHandlerRegistry(registry)
-                    .intercept(new Doorkeeper())
+                    .intercept(new AuthorizationRecorder())
                     .directExecutor()
                     .build()
                     .start();
@@ -96,7 +96,7 @@ public final class FakeNode implements AutoCloseable {
         return List.copyOf(shown);
     }
 
-    private final class Doorkeeper implements ServerInterceptor {
+    private final class AuthorizationRecorder implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

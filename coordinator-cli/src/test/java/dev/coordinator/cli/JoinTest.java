@@ -215,7 +215,7 @@ class JoinTest {
                 .setPrimary(Primary.newBuilder().setInstanceId("app-1").setEpoch(epoch));
     }
 
-    /** With no name: no one is primary. */
+    /** Response to a standby. An empty {@code primary} means that the pool has none. */
     private static CheckInResponse.Builder standby(long epoch, String primary) {
         CheckInResponse.Builder answer = CheckInResponse.newBuilder().setRole(Role.ROLE_STANDBY);
         return primary.isEmpty()

@@ -32,18 +32,18 @@ class LaunchScriptIT {
             })
     void theScriptRunsWithAnyEnvironment(String line) throws Exception {
         assertThat(ends(line)).isZero();
-        assertThat(said()).startsWith("coordctl ").hasLineCount(1);
+        assertThat(printed()).startsWith("coordctl ").hasLineCount(1);
     }
 
     @Test
     void anUnwritableOutputIsAnErrorButAClosedPipeIsNot() throws Exception {
         assertThat(ends("$COORDCTL version >/dev/full")).isEqualTo(1);
-        assertThat(said()).startsWith(FAILED).hasLineCount(1);
+        assertThat(printed()).startsWith(FAILED).hasLineCount(1);
         assertThat(ends("$COORDCTL version >&-")).isEqualTo(1);
-        assertThat(said()).startsWith(FAILED).hasLineCount(1);
+        assertThat(printed()).startsWith(FAILED).hasLineCount(1);
 
         assertThat(ends("exec 3> >(true); wait $!; $COORDCTL --help >&3")).isZero();
-        assertThat(said()).isEmpty();
+        assertThat(printed()).isEmpty();
     }
 
     private int ends(String line) throws Exception {
@@ -60,7 +60,7 @@ class LaunchScriptIT {
                 .waitFor();
     }
 
-    private String said() throws Exception {
+    private String printed() throws Exception {
         return Files.readString(folder.resolve("said"));
     }
 }

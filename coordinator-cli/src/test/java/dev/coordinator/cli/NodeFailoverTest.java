@@ -48,7 +48,7 @@ class NodeFailoverTest {
         assertThat(one.requests(GetPoolRequest.class)).hasSize(1);
     }
 
-    /** As it does when the time for the answer ends there a moment sooner. */
+    /** A node cancels a call when its deadline expires there a moment sooner than in the client. */
     @Test
     void aReadTriesTheNextNodeWhenOneCancelsIt() {
         one.refuses(PoolServiceGrpc.getGetPoolMethod(), FakeNode.refusal(Code.CANCELLED, "too late"));

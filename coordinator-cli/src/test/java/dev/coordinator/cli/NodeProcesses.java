@@ -164,7 +164,7 @@ public final class NodeProcesses {
         return "127.0.0.1:" + apis.get(node);
     }
 
-    /** Of a single node. */
+    /** HTTP address of a cluster of one node. */
     String http() {
         return "127.0.0.1:" + http;
     }
@@ -173,7 +173,7 @@ public final class NodeProcesses {
         return "127.0.0.1:" + rafts.get(node);
     }
 
-    /** Of the initial nodes. */
+    /** Endpoints of the initial nodes. */
     public String endpoints() {
         return IntStream.range(0, count).mapToObj(this::api).collect(Collectors.joining(","));
     }
@@ -188,7 +188,7 @@ public final class NodeProcesses {
         return processes.get(node).waitFor();
     }
 
-    /** All at once, as in a power failure. */
+    /** Kills all nodes at once, as in a power failure. */
     public void killAll() throws InterruptedException {
         processes.forEach(Process::destroyForcibly);
         for (Process process : processes) {

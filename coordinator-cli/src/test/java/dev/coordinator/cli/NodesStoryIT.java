@@ -210,7 +210,7 @@ class NodesStoryIT {
 
     private void makesABundleWithAndWithoutNodes() throws Exception {
         Path whole = cluster.file("whole.zip");
-        Path poor = cluster.file("poor.zip");
+        Path withoutNodes = cluster.file("poor.zip");
 
         Result made = cli.run(
                 "debug",
@@ -222,7 +222,7 @@ class NodesStoryIT {
                 "--log",
                 cluster.file(NodeProcesses.log(0)).toString());
         nodes.killAll();
-        Result without = cli.run("debug", "bundle", "--out", poor.toString());
+        Result without = cli.run("debug", "bundle", "--out", withoutNodes.toString());
 
         assertThat(made.status()).as(made.toString()).isZero();
         assertThat(made.out()).contains(whole.toString());
@@ -235,7 +235,7 @@ class NodesStoryIT {
                         "node/configuration.yaml",
                         "node/log.txt");
         assertThat(without.status()).as(without.toString()).isZero();
-        assertThat(entries(poor)).contains("README.txt", "doctor.txt").doesNotContain("node/log.txt");
+        assertThat(entries(withoutNodes)).contains("README.txt", "doctor.txt").doesNotContain("node/log.txt");
         assertThat(cli.run("doctor", "--observe", "100ms").status()).isEqualTo(4);
         assertThat(cli.run("cluster", "status").status()).isEqualTo(4);
     }
@@ -256,7 +256,7 @@ class NodesStoryIT {
         return Integer.parseInt(id.substring(1));
     }
 
-    /** As the leader lists them. */
+    /** Voters according to the leader. */
     private List<String> voters() throws Exception {
         String leader = leader();
         JsonObject leading = statuses()

@@ -51,7 +51,7 @@ class PauseAndCordonIT {
 
         watchesInTop();
         pausesAndResumes();
-        callsAHandoverOff();
+        cancelsAHandover();
         cordonsAndUncordons();
         hasAnInstanceLeave();
         changesSettings();
@@ -91,7 +91,7 @@ class PauseAndCordonIT {
         assertThat(pool().get("paused").getAsBoolean()).isFalse();
     }
 
-    private void callsAHandoverOff() throws Exception {
+    private void cancelsAHandover() throws Exception {
         cli.runOk("switchover", POOL, "--no-wait");
         assertThat(pool().get("state").getAsString()).isEqualTo("POOL_STATE_DRAINING");
 

@@ -71,7 +71,7 @@ class PoolStoryIT {
         schedulesOneAndCancelsIt();
         schedulesOneThatIsDone();
         evictsThePrimary();
-        requestsWhatIsRejected();
+        sendsInvalidRequests();
         readsTheHistory();
         fitsTheTerminal();
     }
@@ -137,7 +137,7 @@ class PoolStoryIT {
                 .containsExactly("CANDIDATE_VERDICT_EVICTED");
     }
 
-    private void requestsWhatIsRejected() throws Exception {
+    private void sendsInvalidRequests() throws Exception {
         Result noInstance = cli.run("switchover", pool, "--to", "app-missing");
         Result noPool = cli.run("history", "nothing");
         Result evicted = cli.run("switchover", pool, "--to", "app-c");
@@ -236,7 +236,7 @@ class PoolStoryIT {
         assertThat(cli.run("backup", "verify", damaged.toString()).status()).isNotZero();
     }
 
-    /** With the commands that it prints, in their order. */
+    /** Runs the commands that {@code backup restore} prints, in their order. */
     private NodeProcesses restoresAsPrinted(Path backup) throws Exception {
         List<String> commands = cli.runOk("backup", "restore", backup.toString())
                 .lines()
@@ -258,7 +258,7 @@ class PoolStoryIT {
         return cli.runJson("pool", pool).getAsJsonObject("pool");
     }
 
-    /** Empty where there is none. */
+    /** Id of the primary; empty if there is none. */
     private String primary() throws Exception {
         JsonObject shown = pool();
         return shown.has("primary") ? text(shown.getAsJsonObject("primary"), "instanceId") : "";

@@ -81,7 +81,7 @@ class QuickstartIT {
             Ended ended = end("--no-build", "--port-base", Integer.toString(portBase));
 
             assertThat(ended.status()).isEqualTo(1);
-            assertThat(ended.said())
+            assertThat(ended.printed())
                     .contains(Integer.toString(taken.getLocalPort()))
                     .contains("--port-base");
             assertThat(leftProcesses()).isEmpty();
@@ -108,12 +108,12 @@ class QuickstartIT {
         process.onExit().get(1, TimeUnit.MINUTES);
     }
 
-    private record Ended(int status, String said) {}
+    private record Ended(int status, String printed) {}
 
     private String run(String... options) throws Exception {
         Ended ended = end(options);
-        assertThat(ended.status()).as(ended.said()).isZero();
-        return ended.said();
+        assertThat(ended.status()).as(ended.printed()).isZero();
+        return ended.printed();
     }
 
     private Ended end(String... options) throws Exception {
@@ -123,19 +123,19 @@ class QuickstartIT {
     private Ended end(Path where, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", SCRIPT.toString(), "--dir", where.toString()));
         command.addAll(List.of(options));
-        Path said = Files.createTempFile(parent, "said", ".txt");
+        Path printed = Files.createTempFile(parent, "said", ".txt");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(printed.toFile())
                 .start();
         try {
             assertThat(process.waitFor(4, TimeUnit.MINUTES))
-                    .as(Files.readString(said))
+                    .as(Files.readString(printed))
                     .isTrue();
         } finally {
             process.destroy();
         }
-        return new Ended(process.exitValue(), Files.readString(said));
+        return new Ended(process.exitValue(), Files.readString(printed));
     }
 
     /** Nodes name the folder in their command lines, instances the ports. */

@@ -8,7 +8,7 @@ public final class RandomDamage {
 
     private final Random random = new Random(1);
 
-    /** Others than before, each time. */
+    /** Returns a copy with new random changes. */
     public byte[] changed(byte[] good) {
         byte[] bytes = good.clone();
         for (int changes = 1 + random.nextInt(4); changes > 0 && bytes.length > 0; changes--) {

@@ -50,9 +50,9 @@ class RunIT {
         cluster.pool(pool, "3s");
     }
 
-    /** After every test. */
+    /** No test may run two programs of a pool at the same time. */
     @AfterEach
-    void neverDidTwoProgramsRunAtOnce() throws Exception {
+    void assertProgramsNeverOverlapped() throws Exception {
         cluster.requireNeverTwoAtOnce(pool);
     }
 
@@ -65,7 +65,7 @@ class RunIT {
 
     @Test
     void aKilledCoordctlTakesItsProgramAlongAndItsNextRunFollowsAtOnce() throws Exception {
-        cluster.pool(pool, "60s"); // Which has not expired when the next run begins.
+        cluster.pool(pool, "60s"); // The lease has not expired when the next run begins.
         Process first = run("a", STUBBORN);
         ProgramRun before = cluster.awaitProgram(pool, 0);
 
@@ -79,13 +79,13 @@ class RunIT {
         stop(second, 3);
     }
 
-    /** Why the lease ended under which a program ran. */
-    private String causeOfEnd(ProgramRun life) throws Exception {
+    /** Cause of the end of the lease under which a program ran. */
+    private String causeOfEnd(ProgramRun program) throws Exception {
         assertThat(cluster.run("history", pool, "-o", "json")).isZero();
         return ClusterCli.parseJson(cluster.output()).getAsJsonArray("changes").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(change -> change.get("kind").getAsString().equals("CHANGE_KIND_VACATED")
-                        && change.get("epoch").getAsLong() == life.epoch())
+                        && change.get("epoch").getAsLong() == program.epoch())
                 .map(change -> change.get("cause").getAsString())
                 .collect(Collectors.joining(","));
     }
@@ -106,7 +106,7 @@ class RunIT {
         ProgramRun again = cluster.awaitProgram(pool, 2);
         assertThat(again.instance()).isEqualTo("a");
         frozen.destroy();
-        assertThat(frozen.waitFor()).isEqualTo(137); // The stubborn program's.
+        assertThat(frozen.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
     }
 
     @Test
@@ -157,21 +157,22 @@ class RunIT {
     }
 
     @Test
-    void aKilledGuardIsReplaced() throws Exception {
+    void aKilledWatchdogIsReplaced() throws Exception {
         Process run = run("a");
-        ProgramRun life = cluster.awaitProgram(pool, 0);
-        ProcessHandle guard = guardOf(pool);
-        assertThat(guard.info().commandLine().orElse(""))
+        ProgramRun program = cluster.awaitProgram(pool, 0);
+        ProcessHandle watchdog = watchdogOf(pool);
+        assertThat(watchdog.info().commandLine().orElse(""))
                 .as("what pkill -f coordctl looks at")
                 .doesNotContain("coordctl");
 
-        guard.destroyForcibly();
+        watchdog.destroyForcibly();
         await().atMost(ClusterFixture.PATIENCE)
-                .until(() -> cluster.guards().stream().anyMatch(each -> each.pid() != guard.pid() && isOf(each, pool)));
-        assertThat(life.isAlive()).isTrue();
+                .until(() -> cluster.watchdogs().stream()
+                        .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool)));
+        assertThat(program.isAlive()).isTrue();
         run.destroyForcibly().waitFor();
 
-        cluster.awaitEnd(life);
+        cluster.awaitEnd(program);
     }
 
     @Test
@@ -185,38 +186,39 @@ class RunIT {
         assertThat(cluster.runProcess(again)).isEqualTo(5);
         assertThat(cluster.output()).contains(pool, Long.toString(run.pid()));
 
-        ClusterFixture.signal("STOP", guardOf(pool).pid());
+        ClusterFixture.signal("STOP", watchdogOf(pool).pid());
         run.destroyForcibly().waitFor();
         assertThat(cluster.runProcess(again)).isEqualTo(5);
         assertThat(cluster.output()).contains(pool);
 
-        ClusterFixture.signal("CONT", guardOf(pool).pid());
+        ClusterFixture.signal("CONT", watchdogOf(pool).pid());
         cluster.awaitEnd(orphan);
         assertThat(cluster.runProcess(again)).isZero();
     }
 
     @Test
     void hooksRunBeforeAndAfterTheProgramAndSignalsAreForwarded() throws Exception {
-        Path told = cluster.file(pool);
-        String tell = " $COORDINATOR_POOL $COORDINATOR_INSTANCE $COORDINATOR_EPOCH $COORDINATOR_REASON >>" + told;
+        Path hookLog = cluster.file(pool);
+        String logVariables =
+                " $COORDINATOR_POOL $COORDINATOR_INSTANCE $COORDINATOR_EPOCH $COORDINATOR_REASON >>" + hookLog;
         Process run = cluster.startRun(
                 pool,
                 "a",
                 List.of(
                         "--on-primary",
-                        "echo up" + tell,
+                        "echo up" + logVariables,
                         "--on-standby",
-                        "echo down" + tell + "; sleep 60",
+                        "echo down" + logVariables + "; sleep 60",
                         "--hook-timeout",
                         "500ms"));
         String whose = pool + " a " + cluster.awaitProgram(pool, 0).epoch();
-        assertThat(told).hasContent("up " + whose + " GRANTED");
+        assertThat(hookLog).hasContent("up " + whose + " GRANTED");
 
         ClusterFixture.signal("USR1", run.pid());
         await().atMost(ClusterFixture.PATIENCE).until(() -> Files.exists(cluster.signals()));
         stop(run, 3);
 
-        assertThat(told).hasContent("up " + whose + " GRANTED\ndown " + whose + " CLOSED");
+        assertThat(hookLog).hasContent("up " + whose + " GRANTED\ndown " + whose + " CLOSED");
         assertThat(cluster.signals()).hasContent("a got USR1");
     }
 
@@ -253,7 +255,7 @@ class RunIT {
     /** Arguments, environment, limits, signals, working directory and input, byte for byte. */
     @Test
     void aProgramHasTheEnvironmentOfItsCaller() throws Exception {
-        Process other = run("a"); // What every test here leaves behind.
+        Process other = run("a"); // The check after each test needs a program.
         cluster.awaitProgram(pool, 0);
         Path program = Files.writeString(cluster.file("caller.sh"), """
             printf '<%s>\\n' "$@"
@@ -278,7 +280,7 @@ class RunIT {
         stop(other, 3);
     }
 
-    /** As in most containers and in jobs of cron. */
+    /** Most containers and cron jobs have no locale. */
     @Test
     void withoutALocaleTextIsStoredAsTyped() throws Exception {
         Process run = run("a");
@@ -301,29 +303,32 @@ class RunIT {
                 .waitFor();
     }
 
-    /** Images of nginx and php-fpm are stopped by it. */
+    /** QUIT is the stop signal of the container images of nginx and php-fpm. */
     @Test
     void quitStopsTheProgramGracefullyWithoutAThreadDump() throws Exception {
         Process run = cluster.startRun(pool, "a", List.of("--stop-signal", "TERM"));
-        ProgramRun life = cluster.awaitProgram(pool, 0);
+        ProgramRun program = cluster.awaitProgram(pool, 0);
 
         ClusterFixture.signal("QUIT", run.pid());
 
         assertThat(run.waitFor()).isEqualTo(3);
-        assertThat(life.isAlive()).isFalse();
+        assertThat(program.isAlive()).isFalse();
         assertThat(Files.readString(cluster.file("run-a.log"))).doesNotContain("thread dump");
     }
 
-    /** As sudo, daemons and the children of many languages do; coordctl and its guard are killed. */
+    /**
+     * sudo, daemons and the child processes of many languages close inherited files. Here coordctl and its watchdog are
+     * killed.
+     */
     @Test
     void aProgramThatClosedItsLockPreventsASecondOne() throws Exception {
         Process run = cluster.startRun(pool, "a", List.of(), STUBBORN, "closed");
         ProgramRun orphan = cluster.awaitProgram(pool, 0);
-        ProcessHandle guard = guardOf(pool);
-        ClusterFixture.signal("STOP", guard.pid());
+        ProcessHandle watchdog = watchdogOf(pool);
+        ClusterFixture.signal("STOP", watchdog.pid());
         run.destroyForcibly().waitFor();
-        guard.destroyForcibly();
-        await().atMost(ClusterFixture.PATIENCE).until(() -> !guard.isAlive());
+        watchdog.destroyForcibly();
+        await().atMost(ClusterFixture.PATIENCE).until(() -> !watchdog.isAlive());
 
         assertThat(cluster.runProcess(
                         "run",
@@ -353,15 +358,15 @@ class RunIT {
         await().atMost(ClusterFixture.PATIENCE).until(() -> cluster.hasSuccessor(pool));
     }
 
-    private static ProcessHandle guardOf(String pool) {
-        return cluster.guards().stream()
+    private static ProcessHandle watchdogOf(String pool) {
+        return cluster.watchdogs().stream()
                 .filter(each -> isOf(each, pool))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static boolean isOf(ProcessHandle guard, String pool) {
-        return ClusterFixture.commandLineAndEnvironment(guard).contains("/" + pool + ".d/");
+    private static boolean isOf(ProcessHandle watchdog, String pool) {
+        return ClusterFixture.commandLineAndEnvironment(watchdog).contains("/" + pool + ".d/");
     }
 
     private static double uptime() throws Exception {

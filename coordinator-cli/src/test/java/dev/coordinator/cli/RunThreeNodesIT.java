@@ -51,9 +51,9 @@ class RunThreeNodesIT {
         pool = test.getTestMethod().orElseThrow().getName();
     }
 
-    /** After every test. */
+    /** No test may run two programs of a pool at the same time. */
     @AfterEach
-    void neverDidTwoProgramsRunAtOnce() throws Exception {
+    void assertProgramsNeverOverlapped() throws Exception {
         cluster.requireNeverTwoAtOnce(pool);
     }
 
@@ -128,7 +128,7 @@ class RunThreeNodesIT {
         cluster.nodes().startAgain();
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
         run.destroy();
-        assertThat(run.waitFor()).isEqualTo(137); // The stubborn program's.
+        assertThat(run.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
     }
 
     /** The lease is long enough for delayed check-ins on a busy machine. */
@@ -195,7 +195,7 @@ class RunThreeNodesIT {
         await().atMost(ClusterFixture.PATIENCE).until(() -> cluster.hasSuccessor(pool));
     }
 
-    /** Until the coordinators have applied a later check-in of the primary's. */
+    /** Waits until the cluster has applied a later check-in of the primary. */
     private void awaitRenewal() {
         long first = await().atMost(ClusterFixture.PATIENCE).until(this::sequence, seq -> seq > 0);
         await().atMost(ClusterFixture.PATIENCE).until(() -> sequence() > first);
@@ -205,7 +205,7 @@ class RunThreeNodesIT {
         return cluster.run("instances", pool, "-o", "json") == 0 ? number(SEQUENCE_OF_A) : 0;
     }
 
-    /** As the coordinators reckon; 0 when none answers. */
+    /** Remaining time of the lease by cluster time; 0 if no node responds. */
     private long remainingMillis() throws Exception {
         return cluster.run("pool", pool, "-o", "json") == 0 ? number(REMAINING) : 0;
     }

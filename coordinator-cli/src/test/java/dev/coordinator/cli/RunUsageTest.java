@@ -66,7 +66,7 @@ class RunUsageTest {
         }
     }
 
-    /** No file of arguments, here or in any other command. */
+    /** No command reads its arguments from an {@code @file}. */
     @Test
     void anArgumentWithAnAtSignIsTakenLiterally() throws Exception {
         String word = "@" + Files.writeString(folder.resolve("words"), "true");

@@ -54,7 +54,7 @@ class StatusTest {
         golden.check(0, cli.run("status", "--endpoints", endpoints));
     }
 
-    /** It may be a node that the others' list, an old one, doesn't know. */
+    /** It may be a node that is missing from an outdated roster of the others. */
     @Test
     void anAdditionalUnreachableEndpointCountsAsAVoter() {
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER, 7, "n2"));

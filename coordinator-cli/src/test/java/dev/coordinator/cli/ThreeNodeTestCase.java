@@ -21,7 +21,7 @@ abstract class ThreeNodeTestCase {
     final FakeNode four = new FakeNode();
     final String dead = FakeNode.nowhere();
     final CliRunner cli = new CliRunner().at(one);
-    final AtomicInteger looks = new AtomicInteger();
+    final AtomicInteger polls = new AtomicInteger();
 
     @AfterEach
     void stop() {

@@ -77,7 +77,7 @@ class TransferLeaderTest extends ThreeNodeTestCase {
                 ClusterOperationsServiceGrpc.getTransferLeadershipMethod(),
                 FakeNode.refusal(Code.UNAVAILABLE, "follows", FakeNode.reason("NOT_LEADER")));
         two.answers(ClusterOperationsServiceGrpc.getTransferLeadershipMethod(), question -> {
-            both(); // The asked one goes on leading.
+            both(); // The node that received the request stays the leader.
             return handedOverBy("n2");
         });
 
@@ -139,7 +139,7 @@ class TransferLeaderTest extends ThreeNodeTestCase {
             err.set(cli.err());
         });
         two.answers(ClusterServiceGrpc.getStatusMethod(), question -> {
-            if (looks.incrementAndGet() == 2) {
+            if (polls.incrementAndGet() == 2) {
                 operator.start();
                 await().until(() -> EnumSet.of(Thread.State.TIMED_WAITING, Thread.State.TERMINATED)
                         .contains(operator.getState()));

@@ -55,7 +55,7 @@ final class DistributionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"coordctl", "coordinator-server"})
-    void programsRunThroughALinkAndSayTheirVersion(String name) throws Exception {
+    void programsRunThroughALinkAndPrintTheirVersion(String name) throws Exception {
         Path link = Files.createSymbolicLink(scratch.resolve(name), product.file("bin/" + name));
 
         Ended ended = product.run(link.toString(), "--version");
@@ -64,7 +64,7 @@ final class DistributionIT {
     }
 
     @Test
-    void nativeLibrariesAreForLinuxOnTwoProcessors() throws Exception {
+    void nativeLibrariesAreForLinuxOnTwoArchitectures() throws Exception {
         List<String> libraries = new ArrayList<>();
         try (Stream<Path> files = Files.walk(product.file("lib"))) {
             for (Path file :
@@ -82,7 +82,7 @@ final class DistributionIT {
     }
 
     @Test
-    void coordctlMakesItsArchiveOfClassesAndRunsWithIt() throws Exception {
+    void coordctlCreatesAndUsesItsClassArchive() throws Exception {
         String coordctl = product.file("bin/coordctl").toString();
 
         Ended made = product.runWith("COORDCTL_ARCHIVE=make", coordctl);
@@ -98,7 +98,7 @@ final class DistributionIT {
     }
 
     @Test
-    void theServerMakesItsArchiveOfClassesAndRunsWithIt() throws Exception {
+    void serverCreatesAndUsesItsClassArchive() throws Exception {
         String server = product.file("bin/coordinator-server").toString();
 
         assertThat(product.runWith("COORDINATOR_ARCHIVE=make", server)).isEqualTo(new Ended(0, ""));
@@ -109,7 +109,7 @@ final class DistributionIT {
     }
 
     @Test
-    void aServerRunsAndStopsInOrder() throws Exception {
+    void serverRunsAndStopsGracefully() throws Exception {
         List<Integer> ports = FreePorts.draw(2);
         Path log = scratch.resolve("dev.log");
         Process server = product.start(
@@ -174,13 +174,13 @@ final class DistributionIT {
                 "CHANGELOG.md",
                 "LICENSE"
             })
-    void whatComesWithThemIsThere(String name) {
+    void archiveContainsTheAccompanyingFiles(String name) {
         assertThat(product.file(name)).isNotEmptyFile();
     }
 
     /** Code generators include google/protobuf themselves. */
     @Test
-    void protosCanBeCompiledInTheFolderAsItIs() throws Exception {
+    void importsOfTheProtosAreInTheirFolder() throws Exception {
         Path folder = product.file("coordinator-proto/src/main/protobuf");
         List<Path> protos;
         try (Stream<Path> files = Files.walk(folder)) {
@@ -203,7 +203,7 @@ final class DistributionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"coordinator-server.service", "coordctl-run@.service"})
-    void theUnitsAreInOrder(String name) throws Exception {
+    void systemdUnitsAreValid(String name) throws Exception {
         Path unit = product.file("deploy/systemd/" + name);
         assertThat(unit).isNotEmptyFile();
         Path analyzer = InstalledTools.require("systemd-analyze");
@@ -228,7 +228,7 @@ final class DistributionIT {
     }
 
     @Test
-    void everyLinkOfItsDocumentsLeadsSomewhere() throws IOException {
+    void everyLinkOfItsDocumentsHasATarget() throws IOException {
         List<Path> documents;
         try (Stream<Path> files = Files.walk(product.file(""))) {
             documents = files.filter(file -> file.toString().endsWith(".md")).toList();
@@ -264,7 +264,7 @@ final class DistributionIT {
 
     /** The archive doesn't depend on the time, machine or user of the build, so builds are reproducible. */
     @Test
-    void everyEntryIsOfTheSameTimeAndOfRoot() throws Exception {
+    void everyEntryHasTheSameTimeAndBelongsToRoot() throws Exception {
         Ended listed = product.run(
                 "env",
                 "TZ=UTC",

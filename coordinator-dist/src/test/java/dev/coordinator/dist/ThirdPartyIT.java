@@ -33,7 +33,7 @@ final class ThirdPartyIT {
             Set.of("Apache-2.0", "MIT", "BSD-3-Clause", "EPL-2.0", "Bouncy Castle Licence", "CC0-1.0");
 
     /** Libraries whose POM says only "BSD", which scanners map to the oldest version. */
-    private static final Set<String> SAID_LOOSELY = Set.of("asm", "jline-terminal");
+    private static final Set<String> IMPRECISE_LICENCE = Set.of("asm", "jline-terminal");
 
     @TempDir
     private static Path scratch;
@@ -66,20 +66,20 @@ final class ThirdPartyIT {
     }
 
     @Test
-    void everyLicenceIsOneThatTheProductMayHandOn() throws Exception {
+    void everyLicencePermitsRedistribution() throws Exception {
         assertThat(table().values()).extracting(Row::licence).isSubsetOf(ACCEPTABLE);
     }
 
     /** Detects a licence that changes with a new version. */
     @ParameterizedTest
     @ValueSource(strings = {"coordinator-server", "coordinator-cli"})
-    void theTableSaysWhatTheLibrariesSayOfThemselves(String program) throws Exception {
+    void tableHasTheLicencesThatTheLibrariesDeclare(String program) throws Exception {
         Map<String, Row> table = table();
         BillOfMaterials bill = BillOfMaterials.read(product.file("sbom/" + program + ".cdx.json"));
 
         assertThat(bill.components()).hasSizeGreaterThan(20).allSatisfy(library -> {
             assertThat(table).containsKey(library.name());
-            if (!SAID_LOOSELY.contains(library.name())) {
+            if (!IMPRECISE_LICENCE.contains(library.name())) {
                 assertThat(library.licences())
                         .as(library.name())
                         .contains(table.get(library.name()).licence());
@@ -88,7 +88,7 @@ final class ThirdPartyIT {
     }
 
     @Test
-    void theServersBillNamesWhatLiesInItsFolder() throws Exception {
+    void sbomOfTheServerListsTheJarsInItsFolder() throws Exception {
         List<String> jars;
         try (Stream<Path> files = Files.list(product.file("lib/server"))) {
             jars = files.map(file -> file.getFileName().toString())
@@ -104,7 +104,7 @@ final class ThirdPartyIT {
     }
 
     @Test
-    void everyLicenceIsThere() throws Exception {
+    void textOfEveryLicenceIsIncluded() throws Exception {
         assertThat(table().values())
                 .extracting(Row::text)
                 .allSatisfy(text -> assertThat(product.file(text.equals("LICENSE") ? text : "licences/" + text))
@@ -112,7 +112,7 @@ final class ThirdPartyIT {
     }
 
     @Test
-    void coordctlsJarHasThemToo() throws Exception {
+    void jarOfCoordctlContainsTheLicences() throws Exception {
         try (JarFile jar = new JarFile(product.file("lib/coordctl.jar").toFile())) {
             assertThat(jar.getEntry("META-INF/LICENSE")).isNotNull();
             assertThat(jar.getEntry("META-INF/licences/THIRD-PARTY.md")).isNotNull();

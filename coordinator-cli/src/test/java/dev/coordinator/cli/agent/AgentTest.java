@@ -59,7 +59,7 @@ final class AgentTest {
     private Path directory;
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
 
     @AfterEach
@@ -184,7 +184,7 @@ final class AgentTest {
         assertThat(answer.body()).contains("NO_COORDINATOR", nowhere);
         assertThat(get(agent, "/readyz").statusCode()).isEqualTo(503);
         assertThat(get(agent, "/v1/pools:watch").statusCode()).isEqualTo(503);
-        assertThat(told).singleElement().asString().contains(nowhere);
+        assertThat(messages).singleElement().asString().contains(nowhere);
     }
 
     @Test
@@ -276,8 +276,8 @@ final class AgentTest {
 
         Nudge nudge = cluster.nudge("b");
 
-        SessionResponse heard = b.poll(20, TimeUnit.SECONDS);
-        assertThat(heard).isNotNull().extracting(SessionResponse::getNudge).isEqualTo(nudge);
+        SessionResponse received = b.poll(20, TimeUnit.SECONDS);
+        assertThat(received).isNotNull().extracting(SessionResponse::getNudge).isEqualTo(nudge);
         assertThat(a).isEmpty();
         assertThat(cluster.sessions).hasSize(1);
     }
@@ -286,20 +286,20 @@ final class AgentTest {
     void anInstanceThatLeftReceivesNoNudge() throws Exception {
         FakeCluster cluster = opened(new FakeCluster());
         agent(cluster.node.address());
-        BlockingQueue<SessionResponse> heard = new LinkedBlockingQueue<>();
-        StreamObserver<SessionRequest> session = session(heard);
+        BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
+        StreamObserver<SessionRequest> session = session(received);
         session.onNext(FakeCluster.firstCheckIn(1, "a"));
-        assertThat(heard.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(received.poll(20, TimeUnit.SECONDS)).isNotNull();
         session.onNext(SessionRequest.newBuilder()
                 .setId(2)
                 .setLeave(LeaveRequest.newBuilder().setPool("billing").setInstanceId("a"))
                 .build());
-        assertThat(heard.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(received.poll(20, TimeUnit.SECONDS)).isNotNull();
 
         cluster.nudge("a");
         session.onNext(FakeCluster.firstCheckIn(3, "b"));
 
-        assertThat(heard.poll(20, TimeUnit.SECONDS))
+        assertThat(received.poll(20, TimeUnit.SECONDS))
                 .isNotNull()
                 .extracting(SessionResponse::getId)
                 .isEqualTo(3L);
@@ -355,18 +355,18 @@ final class AgentTest {
         return opened(Agent.start(
                 new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
                 listenAddresses,
-                told::add));
+                messages::add));
     }
 
     private LeaseServiceGrpc.LeaseServiceBlockingStub lease() {
         return LeaseServiceGrpc.newBlockingStub(channel());
     }
 
-    private StreamObserver<SessionRequest> session(BlockingQueue<SessionResponse> heard) {
+    private StreamObserver<SessionRequest> session(BlockingQueue<SessionResponse> received) {
         return LeaseServiceGrpc.newStub(channel()).session(new StreamObserver<>() {
             @Override
             public void onNext(SessionResponse response) {
-                heard.add(response);
+                received.add(response);
             }
 
             @Override
@@ -377,11 +377,11 @@ final class AgentTest {
         });
     }
 
-    /** To the agent, by its socket. */
+    /** Channel to the agent's socket. */
     private ManagedChannel channel() {
         Endpoint socket = Endpoint.parse("unix:" + directory.resolve("api.sock"));
-        ClusterClient way = opened(new ClusterClient(List.of(socket), TIMEOUT));
-        ManagedChannel channel = way.openAnonymousChannel(socket);
+        ClusterClient clusterClient = opened(new ClusterClient(List.of(socket), TIMEOUT));
+        ManagedChannel channel = clusterClient.openAnonymousChannel(socket);
         open.add(channel::shutdownNow);
         return channel;
     }

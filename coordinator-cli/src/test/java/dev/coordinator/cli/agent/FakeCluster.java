@@ -86,7 +86,7 @@ final class FakeCluster implements AutoCloseable {
                 .build();
     }
 
-    /** Nudges an instance over the first session, and gives what it should hear. */
+    /** Nudges an instance over the first session, and returns the nudge. */
     Nudge nudge(String instance) {
         Nudge nudge =
                 Nudge.newBuilder().setPool("billing").setInstanceId(instance).build();

@@ -31,7 +31,7 @@ final class VerifiedBackupTest {
     @TempDir
     private Path directory;
 
-    private final RandomDamage chance = new RandomDamage();
+    private final RandomDamage randomDamage = new RandomDamage();
 
     @Test
     void everyChangedFileIsRejected() throws Exception {
@@ -39,19 +39,19 @@ final class VerifiedBackupTest {
         assertThat(isWhole(good)).isTrue();
 
         for (int round = 0; round < ROUNDS; round++) {
-            byte[] changed = chance.changed(good);
+            byte[] changed = randomDamage.changed(good);
             assertThat(isWhole(changed)).isEqualTo(Arrays.equals(good, changed));
         }
     }
 
-    /** As a program would write them that has its own idea of a backup. */
+    /** A faulty program could write such records. */
     @Test
     void changedRecordsWithValidChecksumsAreValidated() throws Exception {
         int whole = 0;
         for (int round = 0; round < ROUNDS; round++) {
             List<byte[]> records = records();
             int changed = round % records.size();
-            records.set(changed, chance.changed(records.get(changed)));
+            records.set(changed, randomDamage.changed(records.get(changed)));
             whole += isWhole(framed(records)) ? 1 : 0;
         }
         assertThat(whole).isBetween(1, ROUNDS / 2);

@@ -31,7 +31,7 @@ final class BenchNodes {
     private final Map<String, Process> byLog = new HashMap<>();
     private final NodeProcesses nodes;
 
-    /** @param environment what their processes find there, beside what this one does */
+    /** @param environment additional environment variables of the nodes */
     BenchNodes(Path folder, Map<String, String> environment) throws IOException, InterruptedException {
         this.folder = folder;
         this.environment = environment;
@@ -46,7 +46,7 @@ final class BenchNodes {
         }
     }
 
-    /** Another process beside them; it is the caller's to end. */
+    /** Starts another process. The caller must end it. */
     Process launch(String log, String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -71,16 +71,16 @@ final class BenchNodes {
         return connect(Duration.ofSeconds(5));
     }
 
-    /** With that patience for a question. */
-    ClusterClient connect(Duration patience) {
-        return new ClusterClient(Endpoint.parseAll(nodes.endpoints()), patience);
+    /** Returns a client with this request timeout. */
+    ClusterClient connect(Duration timeout) {
+        return new ClusterClient(Endpoint.parseAll(nodes.endpoints()), timeout);
     }
 
     NodeProcesses stage() {
         return nodes;
     }
 
-    /** The process ids of those that run. */
+    /** Process ids of the running nodes. */
     List<Long> pids() {
         return byLog.values().stream()
                 .filter(Process::isAlive)
@@ -88,9 +88,9 @@ final class BenchNodes {
                 .toList();
     }
 
-    /** A connection for the bench's lane of that number. */
-    static ManagedChannel open(List<String> to, int lane, EventLoop loop) {
-        return NettyChannelBuilder.forTarget(to.get(lane % to.size()))
+    /** Opens a connection for the load worker with this number. */
+    static ManagedChannel open(List<String> to, int worker, EventLoop loop) {
+        return NettyChannelBuilder.forTarget(to.get(worker % to.size()))
                 .usePlaintext()
                 .eventLoopGroup(loop)
                 .channelType(NioSocketChannel.class)

@@ -32,7 +32,7 @@ final class ComparisonClient implements CheckInClient {
     private @Nullable Answers stream;
 
     /**
-     * To one server.
+     * Creates a client of one server.
      *
      * @param request the constant request of an instance
      * @param success whether a response reports success

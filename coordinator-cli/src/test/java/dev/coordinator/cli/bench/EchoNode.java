@@ -10,7 +10,7 @@ import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A process that answers each message with the same one, and does nothing besides: what gRPC alone can do. */
+/** Echo server in its own process, which shows the throughput of gRPC alone. */
 final class EchoNode {
 
     private EchoNode() {}

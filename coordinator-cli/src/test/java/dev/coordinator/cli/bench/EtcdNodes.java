@@ -76,7 +76,7 @@ final class EtcdNodes implements AutoCloseable {
         return ComparisonProtocol.number(status, 4) == ComparisonProtocol.number(status, 1, 2);
     }
 
-    /** Makes leases of these numbers, which last as long as anything here does. */
+    /** Grants leases with these ids, which outlast the benchmark. */
     void grant(int count) {
         ask(
                 leader(),

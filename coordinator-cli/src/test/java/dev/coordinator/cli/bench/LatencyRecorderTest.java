@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class LatencyRecorderTest {
 
     @Test
-    void talliesAreMerged() {
+    void recordersAreMerged() {
         LatencyRecorder one = new LatencyRecorder();
         one.recordResponse(1_000);
         one.failed("cut off", 2);
@@ -25,7 +25,7 @@ class LatencyRecorderTest {
     }
 
     @Test
-    void withoutAnswersThereAreNoLatencies() {
+    void withoutResponsesThereAreNoLatencies() {
         assertThat(new LatencyRecorder().percentile(99)).isZero();
     }
 

@@ -23,26 +23,26 @@ class LoadWorkerTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
-    private final List<SimulatedInstance> output = Collections.synchronizedList(new ArrayList<>());
+    private final List<SimulatedInstance> sent = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
     void stop() {
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** What the nodes make of a check-in. */
+    /** Scripted reaction of the nodes to a check-in. */
     private interface Nodes {
-        void hear(CheckInClient.ResponseListener lane, SimulatedInstance simulatedInstance);
+        void handle(CheckInClient.ResponseListener listener, SimulatedInstance simulatedInstance);
     }
 
-    private LoadWorker lane(int instances, Nodes nodes) {
+    private LoadWorker listener(int instances, Nodes nodes) {
         return new LoadWorker(
                 loop,
-                lane -> new CheckInClient() {
+                listener -> new CheckInClient() {
                     @Override
                     public void send(SimulatedInstance simulatedInstance) {
-                        output.add(simulatedInstance);
-                        loop.execute(() -> nodes.hear(lane, simulatedInstance));
+                        sent.add(simulatedInstance);
+                        loop.execute(() -> nodes.handle(listener, simulatedInstance));
                     }
 
                     @Override
@@ -58,7 +58,7 @@ class LoadWorkerTest {
     @Test
     void everyInstanceChecksInOnceAndRejectionsAreRetried() {
         SimulatedInstance[] refused = new SimulatedInstance[1];
-        LoadWorker loadWorker = lane(10, (responseListener, simulatedInstance) -> {
+        LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {
             if (refused[0] == null) {
                 refused[0] = simulatedInstance;
                 responseListener.onFailure(simulatedInstance, "not now");
@@ -72,7 +72,7 @@ class LoadWorkerTest {
 
         assertThat(latencyRecorder.responses()).isEqualTo(10);
         assertThat(latencyRecorder.failures()).containsExactly(java.util.Map.entry("not now", 1L));
-        assertThat(output).hasSize(11).last().isEqualTo(refused[0]);
+        assertThat(sent).hasSize(11).last().isEqualTo(refused[0]);
         assertThat(loadWorker.responses()).isEqualTo(10);
     }
 
@@ -80,7 +80,7 @@ class LoadWorkerTest {
     void requestsInFlightAreLimited() {
         List<Integer> waiting = new ArrayList<>();
         List<SimulatedInstance> unanswered = new ArrayList<>();
-        LoadWorker loadWorker = lane(10, (responseListener, simulatedInstance) -> {
+        LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {
             unanswered.add(simulatedInstance);
             waiting.add(unanswered.size());
             if (unanswered.size() == 3) {
@@ -95,17 +95,17 @@ class LoadWorkerTest {
         loadWorker.stop();
 
         assertThat(end.join().responses()).isGreaterThan(100);
-        // What was said before the end is still being heard.
+        // Responses to requests from before the end are still received.
         assertThat(loop.submit(() -> List.copyOf(waiting))
                         .awaitUninterruptibly()
                         .getNow())
                 .containsOnly(1, 2, 3);
     }
 
-    /** Otherwise the slower the cluster is, the fewer would be asked how slow it is. */
+    /** Avoids coordinated omission: a slow cluster would otherwise get fewer samples. */
     @Test
     void latencyCountsFromWhenARequestWasDue() {
-        LoadWorker loadWorker = lane(10, (responseListener, simulatedInstance) -> {});
+        LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {});
         long now = System.nanoTime();
         long second = TimeUnit.SECONDS.toNanos(1);
 
@@ -114,7 +114,7 @@ class LoadWorkerTest {
         loadWorker.stop();
 
         LatencyRecorder latencyRecorder = end.join();
-        assertThat(output).isEmpty();
+        assertThat(sent).isEmpty();
         assertThat(latencyRecorder.responses()).isZero();
         assertThat(latencyRecorder.failures()).containsValue(100L);
         assertThat(LatencyFormat.millis(latencyRecorder.longest())).isBetween(999.0, 1001.0);
@@ -123,17 +123,17 @@ class LoadWorkerTest {
 
     @Test
     void unansweredRequestsHaveFailed() {
-        LoadWorker loadWorker = lane(10, (responseListener, simulatedInstance) -> {});
+        LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {});
 
         CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(LONG, 4, Duration.ZERO));
-        await().until(() -> output.size() == 4);
-        long leastNanos = System.nanoTime() - output.get(3).dueNanos();
+        await().until(() -> sent.size() == 4);
+        long minNanos = System.nanoTime() - sent.get(3).dueNanos();
         loadWorker.stop();
 
         LatencyRecorder latencyRecorder = end.join();
         assertThat(latencyRecorder.failures()).containsValue(4L);
-        // They waited until the end: a cluster that froze isn't as quick as its last answers.
-        assertThat(latencyRecorder.percentile(0)).isGreaterThanOrEqualTo(leastNanos / 2);
+        // Unanswered requests count with their wait until the end, so that a frozen cluster doesn't look fast.
+        assertThat(latencyRecorder.percentile(0)).isGreaterThanOrEqualTo(minNanos / 2);
         assertThat(loadWorker
                         .run(LoadPhase.lasting(LONG, 4, Duration.ZERO))
                         .join()
@@ -144,18 +144,18 @@ class LoadWorkerTest {
     @Test
     void aLateResponseCountsInNoOtherPhase() {
         List<SimulatedInstance> late = new ArrayList<>();
-        CheckInClient.ResponseListener[] hears = new CheckInClient.ResponseListener[1];
-        LoadWorker loadWorker = lane(1, (responseListener, simulatedInstance) -> {
-            hears[0] = responseListener;
+        CheckInClient.ResponseListener[] listeners = new CheckInClient.ResponseListener[1];
+        LoadWorker loadWorker = listener(1, (responseListener, simulatedInstance) -> {
+            listeners[0] = responseListener;
             late.add(simulatedInstance);
         });
         CompletableFuture<LatencyRecorder> first = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
-        await().until(() -> output.size() == 1);
+        await().until(() -> sent.size() == 1);
         CompletableFuture<LatencyRecorder> second = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
         assertThat(first).isNotDone();
 
-        loop.submit(() -> hears[0].onResponse(late.remove(0))).awaitUninterruptibly();
-        await().until(() -> output.size() == 2);
+        loop.submit(() -> listeners[0].onResponse(late.remove(0))).awaitUninterruptibly();
+        await().until(() -> sent.size() == 2);
         loadWorker.stop();
 
         assertThat(second.join().responses()).isZero();

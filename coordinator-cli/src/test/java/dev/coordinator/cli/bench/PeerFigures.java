@@ -25,9 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Check-ins beside what others do in the same minutes on the same machine, by the same load: renewals of leases in
- * three nodes of etcd, of which none is committed, and messages that a gRPC server sends back. Prints, and asserts no
- * time.
+ * Benchmark that compares check-ins with lease renewals in three etcd nodes, which commit none of them, and with a gRPC
+ * echo server. All run on the same machine under the same load. Prints the figures and asserts no time.
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Ppeers}
  */
@@ -99,7 +98,7 @@ final class PeerFigures {
     }
 
     @Test
-    void aCallForEach() {
+    void unaryCalls() {
         for (int inFlight : new int[] {64, 256}) {
             double echoes = measure("echo", inFlight, echo(MethodType.UNARY));
             double renewals = measure("etcd", inFlight, etcd(MethodType.UNARY, List.of(etcd.leader())));
@@ -114,9 +113,9 @@ final class PeerFigures {
 
     private LoadGenerator.ClientFactory checkIns(CallStyle callStyle, NodeSelection nodeSelection) {
         List<String> to = nodes.addresses(nodeSelection);
-        return (lane, loop, responseListener) -> callStyle == CallStyle.session
-                ? new SessionCheckInClient(BenchNodes.open(to, lane, loop), loop, responseListener)
-                : new UnaryCheckInClient(BenchNodes.open(to, lane, loop), loop, responseListener);
+        return (worker, loop, responseListener) -> callStyle == CallStyle.session
+                ? new SessionCheckInClient(BenchNodes.open(to, worker, loop), loop, responseListener)
+                : new UnaryCheckInClient(BenchNodes.open(to, worker, loop), loop, responseListener);
     }
 
     private static LoadGenerator.ClientFactory etcd(MethodType type, List<String> to) {
@@ -137,22 +136,22 @@ final class PeerFigures {
             MethodDescriptor<byte[], byte[]> method,
             Function<SimulatedInstance, byte[]> request,
             Predicate<byte[]> success) {
-        return (lane, loop, responseListener) ->
-                new ComparisonClient(BenchNodes.open(to, lane, loop), loop, responseListener, method, request, success);
+        return (worker, loop, responseListener) -> new ComparisonClient(
+                BenchNodes.open(to, worker, loop), loop, responseListener, method, request, success);
     }
 
-    private double measure(String who, int inFlight, LoadGenerator.ClientFactory clientFactory) {
-        return measure(who, inFlight, clientFactory, simulatedInstance -> true);
+    private double measure(String server, int inFlight, LoadGenerator.ClientFactory clientFactory) {
+        return measure(server, inFlight, clientFactory, simulatedInstance -> true);
     }
 
     /**
-     * In pools of its own: in those of an earlier measurement its instances would be new runs, which have to prove that
-     * they live.
+     * Each measurement has its own pools. In those of an earlier one, its instances would be new runs that must prove
+     * themselves.
      *
      * @param accepted what must hold for each instance at the end, so that renewals were measured and nothing else
      */
     private double measure(
-            String who,
+            String server,
             int inFlight,
             LoadGenerator.ClientFactory clientFactory,
             Predicate<SimulatedInstance> accepted) {
@@ -173,7 +172,7 @@ final class PeerFigures {
             System.out.printf(
                     Locale.ROOT,
                     "PEERS %-11s %4d in flight: %7.0f/s, p50 %s, p99 %s%n",
-                    who,
+                    server,
                     inFlight,
                     perSecond,
                     LatencyFormat.of(latencyRecorder.percentile(50)),

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a cluster takes with ever more instances, each of which checks in every 30 s, while snapshots are made. Prints,
- * and asserts no time.
+ * Benchmark of a cluster's resource use with more and more instances, each of which checks in every 30 s, while
+ * snapshots are taken. Prints the figures and asserts no time.
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Pscale}
  */
@@ -51,7 +51,7 @@ final class ScaleFigures {
     private static final Duration REGISTRATION = Duration.ofMinutes(10);
     private static final Duration ABSENCE = Duration.ofSeconds(15);
     private static final Duration ONE_TRY = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration RETURN = Duration.ofMinutes(5);
     private static final String LOST_LEASES = "coordinator_pool_changes_total{cause=\"expired\",kind=\"vacated\"}";
     private static final String SNAPSHOTS = "coordinator_snapshot_duration_seconds";
@@ -98,8 +98,8 @@ final class ScaleFigures {
         void measure(List<SimulatedInstance> simulatedInstances) throws Exception {
             List<String> leader = nodes.addresses(NodeSelection.leader);
             int connections = 4 + instances / INSTANCES_ON_A_CONNECTION;
-            LoadGenerator.ClientFactory clientFactory = (lane, loop, responseListener) ->
-                    new SessionCheckInClient(BenchNodes.open(leader, lane, loop), loop, responseListener);
+            LoadGenerator.ClientFactory clientFactory = (worker, loop, responseListener) ->
+                    new SessionCheckInClient(BenchNodes.open(leader, worker, loop), loop, responseListener);
             try (LoadGenerator loadGenerator = new LoadGenerator(connections, simulatedInstances, clientFactory)) {
                 register(loadGenerator);
                 assertThat(simulatedInstances)
@@ -107,7 +107,7 @@ final class ScaleFigures {
                         .allMatch(SimulatedInstance::hasHandle);
                 loadGenerator.runPhase(LoadPhase.lasting(INTERVAL, IN_FLIGHT, period), answers -> {});
                 steady(loadGenerator);
-                comeBack(loadGenerator);
+                restartFollower(loadGenerator);
             }
             restart();
         }
@@ -175,8 +175,8 @@ final class ScaleFigures {
             return metrics;
         }
 
-        /** A follower dies, stays away, and starts again, while the check-ins go on. */
-        private void comeBack(LoadGenerator loadGenerator) throws Exception {
+        /** A follower dies, stays away, and starts again, while the check-ins continue. */
+        private void restartFollower(LoadGenerator loadGenerator) throws Exception {
             int follower = IntStream.range(0, 3)
                     .filter(node -> uses().stream()
                             .anyMatch(use -> !use.leads()
@@ -190,7 +190,7 @@ final class ScaleFigures {
             long due = applied().stream().max(Long::compare).orElseThrow();
             long begin = System.nanoTime();
             nodes.stage().startAgain();
-            await().atMost(RETURN).pollInterval(BETWEEN_LOOKS).until(() -> {
+            await().atMost(RETURN).pollInterval(POLL_INTERVAL).until(() -> {
                 List<Long> applied = applied();
                 return applied.size() == 3 && applied.stream().allMatch(index -> index >= due);
             });
@@ -223,7 +223,7 @@ final class ScaleFigures {
             }
         }
 
-        /** The last entry that each node has applied, of those that answer. */
+        /** Applied index of each node that responds. */
         private List<Long> applied() {
             return askAll(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()).stream()
                     .map(StatusResponse::getAppliedIndex)
@@ -242,7 +242,7 @@ final class ScaleFigures {
                     .toList();
         }
 
-        /** What those say that answer. */
+        /** Sends a request to all nodes, and returns the responses that arrive. */
         private <Q, A> List<A> askAll(MethodDescriptor<Q, A> method, Q question) {
             try (ClusterClient clusterClient = nodes.connect()) {
                 return clusterClient
@@ -254,7 +254,7 @@ final class ScaleFigures {
             }
         }
 
-        /** To disks, by all nodes since their start. */
+        /** Bytes that all nodes have written to disk since their start. */
         private double bytesWritten() {
             return nodes.pids().stream()
                     .mapToDouble(pid -> {

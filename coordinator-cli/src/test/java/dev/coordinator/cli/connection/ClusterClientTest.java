@@ -137,7 +137,7 @@ final class ClusterClientTest {
         }
     }
 
-    /** Settings, which is a greeting, then nothing more. */
+    /** The server sends its SETTINGS frame, and nothing else. */
     @Test
     void aConnectionClosedAfterTheRequestHasAnUnknownOutcome() throws Exception {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
@@ -160,11 +160,11 @@ final class ClusterClientTest {
     }
 
     private static void awaitRequest(Socket caller) throws IOException {
-        StringBuilder heard = new StringBuilder();
-        while (heard.indexOf("a rare word") < 0) {
+        StringBuilder received = new StringBuilder();
+        while (received.indexOf("a rare word") < 0) {
             int next = caller.getInputStream().read();
             assertThat(next).as("before the question").isNotNegative();
-            heard.append((char) next);
+            received.append((char) next);
         }
     }
 

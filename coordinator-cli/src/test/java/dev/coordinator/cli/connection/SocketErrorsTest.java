@@ -39,7 +39,7 @@ final class SocketErrorsTest {
                 .doesNotContain("answered");
     }
 
-    /** As Java throws them; who runs this may be permitted everything. */
+    /** The exceptions are built as Java throws them, because the test may run as root. */
     @Test
     void knownErrorsOfTheSystemAreExplained() {
         assertThat(SocketErrors.of(

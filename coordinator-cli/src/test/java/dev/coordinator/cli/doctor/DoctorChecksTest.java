@@ -226,9 +226,11 @@ class DoctorChecksTest {
     @Test
     void poolsReadWithoutAQuorumAreAWarningAndUnreadableOnesAProblem() {
         assertFindings(
-                DoctorReport.of(picture(new PoolReadResult(pools, false, "n1", ""))), "warning pools-readable pools");
+                DoctorReport.of(inspectionData(new PoolReadResult(pools, false, "n1", ""))),
+                "warning pools-readable pools");
         assertFindings(
-                DoctorReport.of(picture(PoolReadResult.failed("n1 connection lost"))), "problem pools-readable pools");
+                DoctorReport.of(inspectionData(PoolReadResult.failed("n1 connection lost"))),
+                "problem pools-readable pools");
     }
 
     private static Optional<ClockRateMeasurement> clock(long clusterMillis) {
@@ -253,10 +255,10 @@ class DoctorChecksTest {
     }
 
     private DoctorReport report() {
-        return DoctorReport.of(picture(new PoolReadResult(pools, false, "", "")));
+        return DoctorReport.of(inspectionData(new PoolReadResult(pools, false, "", "")));
     }
 
-    private InspectionData picture(PoolReadResult reading) {
+    private InspectionData inspectionData(PoolReadResult reading) {
         return new InspectionData(NOON, "1.2.3", "--endpoints", earlier, later, Duration.ofSeconds(2), clock, reading);
     }
 }

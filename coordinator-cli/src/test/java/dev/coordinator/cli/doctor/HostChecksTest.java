@@ -38,7 +38,7 @@ final class HostChecksTest {
                 .build();
     }
 
-    /** Of n1, n2 and so on. */
+    /** Nodes n1, n2 and so on, with these write latencies. */
     private static InspectionData disks(LogWrites... writes) {
         List<NodeView> nodes = IntStream.range(0, writes.length)
                 .mapToObj(number -> NodeView.responding(

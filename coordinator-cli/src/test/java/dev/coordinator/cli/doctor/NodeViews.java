@@ -32,8 +32,8 @@ final class NodeViews {
         return NodeView.responding(status, status.getNodeId() + ":7400", Optional.empty());
     }
 
-    static NodeView silent(String id, String trouble) {
-        return NodeView.unreachable(id, id + ":7400", trouble);
+    static NodeView silent(String id, String error) {
+        return NodeView.unreachable(id, id + ":7400", error);
     }
 
     static StatusResponse.Builder status(String id) {

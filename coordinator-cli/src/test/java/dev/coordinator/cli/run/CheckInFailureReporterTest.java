@@ -19,10 +19,10 @@ class CheckInFailureReporterTest {
 
     @Test
     void eachKindOfReasonIsReportedOnce() {
-        saw(DENIED);
-        saw("refused: 127.0.0.1:7400");
-        saw(DENIED);
-        saw("refused: 127.0.0.1:7401");
+        observe(DENIED);
+        observe("refused: 127.0.0.1:7400");
+        observe(DENIED);
+        observe("refused: 127.0.0.1:7401");
 
         assertThat(reports)
                 .satisfiesExactly(
@@ -32,18 +32,18 @@ class CheckInFailureReporterTest {
 
     @Test
     void theSameReasonWithOtherErrorCodesIsNotRepeated() {
-        saw("UNAUTHENTICATED BAD_CREDENTIAL: the token is unknown or was removed");
-        saw("UNAUTHENTICATED the token is unknown or was removed");
+        observe("UNAUTHENTICATED BAD_CREDENTIAL: the token is unknown or was removed");
+        observe("UNAUTHENTICATED the token is unknown or was removed");
 
         assertThat(reports).singleElement().asString().contains("BAD_CREDENTIAL");
     }
 
     @Test
     void afterASuccessTheSameReasonIsReportedAgain() {
-        saw(DENIED);
+        observe(DENIED);
         failures.observe(Optional.empty());
         failures.observe(Optional.empty());
-        saw(DENIED);
+        observe(DENIED);
 
         assertThat(reports).hasSize(3);
         assertThat(reports.get(1)).doesNotContain(DENIED);
@@ -61,7 +61,7 @@ class CheckInFailureReporterTest {
         assertThat(reports).isEmpty();
     }
 
-    private void saw(String failure) {
+    private void observe(String failure) {
         failures.observe(Optional.of(failure));
     }
 }

@@ -28,7 +28,7 @@ class ProcessGroupRecordTest {
     private final List<Long> started = new ArrayList<>();
 
     @AfterEach
-    void killWhatIsLeft() {
+    void killRemainingProcesses() {
         started.forEach(process -> ProcessHandle.of(process).ifPresent(ProcessHandle::destroyForcibly));
     }
 

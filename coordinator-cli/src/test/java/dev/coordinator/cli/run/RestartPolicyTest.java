@@ -60,9 +60,9 @@ class RestartPolicyTest {
         RestartPolicy restartPolicy = restarts(RestartPolicy.Mode.ALWAYS, 1);
 
         assertThat(restartPolicy.nextDelay(1, BRIEF)).isPresent();
-        Optional<Duration> afterSoundRun = restartPolicy.nextDelay(1, RestartPolicy.STABLE_RUN);
+        Optional<Duration> afterStableRun = restartPolicy.nextDelay(1, RestartPolicy.STABLE_RUN);
 
-        assertThat(afterSoundRun.orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(1));
+        assertThat(afterStableRun.orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(1));
         assertThat(restartPolicy.nextDelay(1, RestartPolicy.STABLE_RUN.minusMillis(1)))
                 .isEmpty();
     }

@@ -20,31 +20,31 @@ class StateDirectoryTest {
     @TempDir
     private Path root;
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
 
     @Test
     void aRunSupersedesAllRunsSinceTheLastConfirmedOne() {
-        Incarnation first = enterOnly();
-        Incarnation second = enterOnly();
-        Incarnation third = enterAndInstance();
-        Incarnation fourth = enterOnly();
+        Incarnation first = recordUnregisteredRun();
+        Incarnation second = recordUnregisteredRun();
+        Incarnation third = recordRegisteredRun();
+        Incarnation fourth = recordUnregisteredRun();
 
         assertThat(first.supersedes()).isEmpty();
         assertThat(second.supersedes()).containsExactly(first.number());
         assertThat(third.supersedes()).containsExactly(first.number(), second.number());
         assertThat(fourth.supersedes()).containsExactly(third.number());
-        assertThat(told).isEmpty();
+        assertThat(messages).isEmpty();
     }
 
     @Test
     void atMostTheFirstAndTheLatestRunsAreSuperseded() {
-        Incarnation answered = enterAndInstance();
+        Incarnation answered = recordRegisteredRun();
         List<Long> unanswered = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            unanswered.add(enterOnly().number());
+            unanswered.add(recordUnregisteredRun().number());
         }
 
-        List<Long> named = enterOnly().supersedes();
+        List<Long> named = recordUnregisteredRun().supersedes();
 
         assertThat(named).hasSize(Incarnation.MOST_SUPERSEDED).startsWith(answered.number());
         assertThat(named.subList(1, 16)).isEqualTo(unanswered.subList(5, 20));
@@ -68,45 +68,45 @@ class StateDirectoryTest {
 
     @Test
     void stateOfAnotherHostIsIgnored() {
-        enterAndInstance();
+        recordRegisteredRun();
 
         try (StateDirectory elsewhere = open("orders", "app-1", "there")) {
             assertThat(elsewhere.recordNewRun().supersedes()).isEmpty();
         }
-        assertThat(told).singleElement().asString().contains("here");
+        assertThat(messages).singleElement().asString().contains("here");
     }
 
     @Test
     void aTruncatedStateFileIsIgnored() throws IOException {
-        enterAndInstance();
+        recordRegisteredRun();
         String whole = Files.readString(state());
 
         for (int length = 0; length < whole.length(); length++) {
-            told.clear();
+            messages.clear();
             Files.writeString(state(), whole.substring(0, length));
             try (StateDirectory directory = open("orders", "app-1", "here")) {
                 assertThat(directory.recordNewRun().supersedes())
                         .as("%d of %s", length, whole)
                         .isEmpty();
             }
-            assertThat(told).singleElement().asString().startsWith(state().toString());
+            assertThat(messages).singleElement().asString().startsWith(state().toString());
         }
     }
 
     @Test
     void aChangedDigitIsDetected() throws IOException {
-        Incarnation run = enterAndInstance();
+        Incarnation run = recordRegisteredRun();
         String number = Long.toUnsignedString(run.number());
         String changed = number.substring(1) + number.charAt(0) + "1";
         Files.writeString(state(), Files.readString(state()).replace(number, changed));
 
-        assertThat(enterOnly().supersedes()).isEmpty();
-        assertThat(told).hasSize(1);
+        assertThat(recordUnregisteredRun().supersedes()).isEmpty();
+        assertThat(messages).hasSize(1);
     }
 
     @Test
     void foreignFilesAreNeverChanged() throws IOException {
-        enterAndInstance();
+        recordRegisteredRun();
         String another = Files.readString(state()).replace("pool orders", "pool others");
         for (String foreign : List.of("precious\n", "coordctl run, state 2\n")) {
             Files.writeString(state(), foreign);
@@ -118,7 +118,7 @@ class StateDirectoryTest {
             assertThat(state()).hasContent(foreign);
         }
         Files.writeString(state(), another);
-        assertThat(enterOnly().supersedes()).isEmpty(); // Its sum is wrong: torn.
+        assertThat(recordUnregisteredRun().supersedes()).isEmpty(); // A wrong checksum counts as a torn write.
         Files.move(state(), root.resolve("elsewhere"));
         try (StateDirectory other = open("others", "app-1", "here")) {
             other.recordNewRun();
@@ -131,7 +131,7 @@ class StateDirectoryTest {
     void aDirectoryThatCannotBeCreatedIsReported() throws IOException {
         Path file = Files.createFile(root.resolve("file"));
 
-        assertThatThrownBy(() -> StateDirectory.open(file, "orders", "app-1", "here", told::add))
+        assertThatThrownBy(() -> StateDirectory.open(file, "orders", "app-1", "here", messages::add))
                 .isInstanceOf(RunRejectedException.class)
                 .hasMessageContaining(file.toString());
     }
@@ -161,10 +161,10 @@ class StateDirectoryTest {
         }
     }
 
-    /** As sudo, daemons and the children of many languages do. */
+    /** sudo, daemons and the child processes of many languages close inherited files. */
     @Test
     void aProgramThatClosedItsLockStillPreventsTheNextRun() throws Exception {
-        enterAndInstance();
+        recordRegisteredRun();
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
             try {
@@ -185,7 +185,7 @@ class StateDirectoryTest {
 
     @Test
     void aRunWhoseProgramMayStillLiveIsNotSuperseded() throws Exception {
-        enterAndInstance();
+        recordRegisteredRun();
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             ProcessGroupRecord own =
                     ProcessGroupRecord.of(ProcessHandle.current().pid());
@@ -195,20 +195,20 @@ class StateDirectoryTest {
                     .isTrue();
             assertThat(directory.recordNewRun().supersedes()).isEmpty();
         }
-        assertThat(told).hasSize(1);
+        assertThat(messages).hasSize(1);
     }
 
     private Path state() {
         return root.resolve("orders.d/app-1.state");
     }
 
-    private Incarnation enterOnly() {
+    private Incarnation recordUnregisteredRun() {
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             return directory.recordNewRun();
         }
     }
 
-    private Incarnation enterAndInstance() {
+    private Incarnation recordRegisteredRun() {
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             Incarnation run = directory.recordNewRun();
             directory.recordRegistration(run);
@@ -217,6 +217,6 @@ class StateDirectoryTest {
     }
 
     private StateDirectory open(String pool, String instance, String host) {
-        return StateDirectory.open(root, pool, instance, host, told::add);
+        return StateDirectory.open(root, pool, instance, host, messages::add);
     }
 }

@@ -57,7 +57,7 @@ class StopTimeBudgetTest {
                 .hasMessageContainingAll("1s", "200ms", "300ms");
     }
 
-    /** Or every check-in that comes just in time would stop the program. */
+    /** Otherwise every check-in that comes just in time would stop the program. */
     @Test
     void theLongestStopTimeoutLeavesRoomForTheNextCheckIn() {
         for (StopTimeBudget.LeaseSettings leaseSettings : new StopTimeBudget.LeaseSettings[] {DEFAULTS, SHORT}) {

@@ -80,7 +80,7 @@ class SupervisorTest {
         assertThat(ProcessHandle.of(program).filter(ProcessHandle::isAlive)).isEmpty();
     }
 
-    /** A full disk, no memory for a process: not the program's end. */
+    /** A failed start, for example on a full disk or without memory, is not an exit of the program. */
     @Test
     void aFailedStartIsRetriedWhileTheLeaseLasts() throws Exception {
         Files.delete(lock());
@@ -88,7 +88,7 @@ class SupervisorTest {
         Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(1), UptimeClock.system());
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ofMinutes(1));
-        await().until(() -> term.size() > 1); // That it is primary, and that the program can't be started.
+        await().until(() -> term.size() > 1); // Two messages: it is primary, and the program can't be started.
 
         Files.delete(lock());
         Files.createFile(lock());
@@ -184,7 +184,7 @@ class SupervisorTest {
         return supervisor(script, new StopTimeBudget(toStop), uptimeClock);
     }
 
-    /** Of a program that first writes down its process. */
+    /** Supervisor of a program that first records its process id. */
     private Supervisor supervisor(String script, StopTimeBudget budget, UptimeClock uptimeClock) {
         ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>" + started() + "; " + script, Map.of());
         RestartPolicy never = new RestartPolicy(

@@ -19,13 +19,13 @@ class TokenFileWriterTest {
     Path directory;
 
     private volatile Optional<String> latest = Optional.empty();
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
 
     @Test
     void theFileHasTheCurrentToken() throws IOException {
         Path file = Files.writeString(directory.resolve("a.token"), "of an earlier run");
 
-        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, told::add);
+        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, messages::add);
         assertThat(file).doesNotExist();
 
         latest = Optional.of("first");
@@ -41,7 +41,7 @@ class TokenFileWriterTest {
         await().until(() -> Files.exists(file));
         followed.close();
         assertThat(directory).isEmptyDirectory();
-        assertThat(told).isEmpty();
+        assertThat(messages).isEmpty();
     }
 
     @Test
@@ -49,12 +49,12 @@ class TokenFileWriterTest {
         Path gone = directory.resolve("gone");
         latest = Optional.of("first");
 
-        TokenFileWriter followed = TokenFileWriter.start(gone.resolve("a.token"), () -> latest, told::add);
-        await().until(() -> !told.isEmpty());
+        TokenFileWriter followed = TokenFileWriter.start(gone.resolve("a.token"), () -> latest, messages::add);
+        await().until(() -> !messages.isEmpty());
         Files.createDirectory(gone);
         await().until(() -> Files.exists(gone.resolve("a.token")));
         followed.close();
 
-        assertThat(told).singleElement().asString().contains("a.token");
+        assertThat(messages).singleElement().asString().contains("a.token");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Guards and their programs, as real processes. */
+/** Watchdogs and their programs, as real processes. */
 @Timeout(60)
 class WatchdogTest {
 
@@ -41,7 +41,7 @@ class WatchdogTest {
     }
 
     @AfterEach
-    void killWhatIsLeft() {
+    void killRemainingProcesses() {
         started.forEach(WatchedProcess::killWithoutWatchdog);
     }
 
@@ -70,7 +70,7 @@ class WatchdogTest {
     }
 
     @Test
-    void withoutNewDeadlinesTheGuardKeepsTheLastOnes() throws Exception {
+    void withoutNewDeadlinesTheWatchdogKeepsTheLastOnes() throws Exception {
         WatchedProcess process = start(stubborn(), SOON);
 
         awaitEnd(process);
@@ -98,7 +98,7 @@ class WatchdogTest {
         assertThat(asked.exitStatus()).isEqualTo(9);
     }
 
-    /** Whatever stands in the file: the word came just before, or from a later run. */
+    /** Even with the start token in the lock file: it was written just before, or by a later run. */
     @Test
     void aProgramNeverStartsAfterItsCoordctlDied() throws Exception {
         String start = "setsid bash -p -c \"$0\" coordctl-run \"$1\" word $$ '' 0 touch \"$2\" & echo $!; read line";

@@ -109,7 +109,7 @@ class ClusterPollerTest {
 
         one.close();
         ClusterSnapshot lost = clusterPoller.poll(before, "");
-        // Whom no endpoint names is known from the nodes that answer, so one of them must.
+        // A node that is no endpoint is known only from the responses of other nodes, so one endpoint must respond.
         assertThat(lost.poolListing().dataSource().isStale()).isTrue();
         assertThat(lost.poolListing().pools()).hasSize(1);
 
@@ -272,7 +272,7 @@ class ClusterPollerTest {
                 FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER")));
     }
 
-    /** Answers by pages, whose token is the number of the next pool. */
+    /** Responds in pages. The page token is the number of the next pool. */
     private static void pools(FakeNode node, int count) {
         node.answers(PoolServiceGrpc.getListPoolsMethod(), request -> {
             int from = request.getPageToken().isEmpty() ? 0 : Integer.parseInt(request.getPageToken());

@@ -27,7 +27,7 @@ final class SampleCluster {
 
     private SampleCluster() {}
 
-    /** This much later. */
+    /** The time this long after {@link #READ}. */
     static TimePoint after(long millis) {
         return new TimePoint(READ.millis() + millis, READ.wallTime().plusMillis(millis));
     }

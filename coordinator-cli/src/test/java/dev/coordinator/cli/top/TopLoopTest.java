@@ -37,7 +37,7 @@ class TopLoopTest {
 
     @Test
     void countdownsAreDrawnOncePerSecond() {
-        for (int glance = 0; glance < 10; glance++) {
+        for (int i = 0; i < 10; i++) {
             idle(() -> passed += 200);
         }
         press("q");
@@ -74,9 +74,9 @@ class TopLoopTest {
         keyPresses.add(Optional.of(KeyPress.text(key)));
     }
 
-    private void idle(Runnable happening) {
+    private void idle(Runnable action) {
         keyPresses.add(Optional.empty());
-        meanwhile.add(happening);
+        meanwhile.add(action);
     }
 
     private void run() {

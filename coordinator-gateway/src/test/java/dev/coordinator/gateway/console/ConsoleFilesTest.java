@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The files of the console exist, are used, are small, and insert data of the cluster only as text. */
 final class ConsoleFilesTest {
 
-    private static final int LINES_OF_A_FILE = 400;
+    private static final int MAX_LINES = 400;
     private static final Pattern IMPORT = Pattern.compile("from '\\./([^']+)'");
     private static final Pattern MARKUP =
             Pattern.compile("innerHTML|outerHTML|insertAdjacentHTML|document\\.write|\\beval\\b|new Function|srcdoc"
@@ -68,7 +68,7 @@ final class ConsoleFilesTest {
     }
 
     @Test
-    void nothingMakesMarkupOfText() {
+    void noFileTurnsTextIntoMarkup() {
         assertThat(FILES).allSatisfy((name, text) -> assertThat(text).doesNotContainPattern(MARKUP));
     }
 
@@ -81,9 +81,9 @@ final class ConsoleFilesTest {
     }
 
     @Test
-    void filesAreShortAndSayWhatTheyAreFor() {
+    void filesAreShortAndScriptsBeginWithAComment() {
         assertThat(FILES).allSatisfy((name, text) -> {
-            assertThat(text.lines().count()).isLessThanOrEqualTo(LINES_OF_A_FILE);
+            assertThat(text.lines().count()).isLessThanOrEqualTo(MAX_LINES);
             if (name.endsWith(".js")) {
                 assertThat(text).startsWith("/**");
             }

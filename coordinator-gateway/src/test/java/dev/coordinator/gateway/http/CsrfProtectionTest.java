@@ -33,7 +33,7 @@ final class CsrfProtectionTest {
 
     /** A proxy in front of the node may use TLS although the node doesn't. */
     @Test
-    void inPlaintextPagesOfBothKindsMay() {
+    void overPlaintextHttpAndHttpsOriginsAreAccepted() {
         assertThatCode(() -> hosts.check(from("http://" + HOST), false)).doesNotThrowAnyException();
         assertThatCode(() -> hosts.check(from("https://" + HOST), false)).doesNotThrowAnyException();
     }

@@ -21,7 +21,7 @@ final class ServedFilesTest {
     private static final Path RESOURCES = root().resolve("src/main/resources/dev/coordinator/gateway/http");
 
     @Test
-    void openApiIsWhatTheRoutesAre() throws IOException {
+    void openApiDescriptionMatchesTheRoutes() throws IOException {
         assertIsCommitted(
                 "openapi.json",
                 new OpenApiDocument(ProtoComments.read()).document(RpcRoute.all(), LoadBalancerProbe.ALL));
@@ -33,7 +33,7 @@ final class ServedFilesTest {
     }
 
     @Test
-    void everyCallOfOneResponseHasARoute() throws IOException {
+    void everyUnaryCallHasARoute() throws IOException {
         List<String> routed = RpcRoute.all().stream()
                 .map(rpcRoute -> rpcRoute.descriptor().getFullName())
                 .toList();

@@ -51,7 +51,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void aRequestThatComesByDropsIsEnded() throws IOException {
+    void requestThatArrivesByteByByteTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, SHORT));
         try (Socket socket = connect(gateway)) {
             OutputStream out = socket.getOutputStream();
@@ -68,7 +68,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void aBodyThatStopsComingIsEnded() throws IOException {
+    void stalledBodyTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, SHORT));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nab"));
@@ -80,7 +80,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void anIdleConnectionIsClosedWithoutAWord() throws IOException {
+    void idleConnectionIsClosedWithoutAResponse() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(SHORT, LONG, LONG, SHORT));
         try (Socket socket = connect(gateway)) {
             assertThat(socket.getInputStream().read()).isNegative();
@@ -88,7 +88,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void anResponseThatIsNotTakenIsGivenUp() throws IOException {
+    void unreadResponseTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /much HTTP/1.1\r\nHost: x\r\n\r\n"));
@@ -98,7 +98,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void aStreamThatIsNotTakenIsGivenUpAndCounted() throws IOException {
+    void unreadStreamTimesOutAndIsCounted() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /stream HTTP/1.1\r\nHost: x\r\n\r\n"));
@@ -108,7 +108,7 @@ final class SlowClientsTest {
     }
 
     @Test
-    void aClientThatGoesCancelsWhatItRequestedFor() throws Exception {
+    void disconnectCancelsTheRequest() throws Exception {
         HttpGateway gateway = gateway(Timeouts.DEFAULT);
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /never HTTP/1.1\r\nHost: x\r\n\r\n"));

@@ -11,7 +11,7 @@ final class FairQuotaTest {
     private final FairQuota fairQuota = new FairQuota(1_000);
 
     @Test
-    void oneCallerTakesAllThatTheyCanHasHalfOfWhatIsNotForNewcomers() {
+    void greedyCallerGetsHalfOfTheUnreservedPermits() {
         assertThat(takenBy("greedy")).isEqualTo(451);
         assertThat(fairQuota.fairnessRule()).isNotEmpty();
 
@@ -21,7 +21,7 @@ final class FairQuotaTest {
     }
 
     @Test
-    void manyCallerKeepAllThatTheyGetLeaveSomeForNewcomers() {
+    void manyGreedyCallersLeavePermitsForNewCallers() {
         for (int i = 0; i < 50; i++) {
             takenBy("greedy " + i);
         }
@@ -31,7 +31,7 @@ final class FairQuotaTest {
     }
 
     @Test
-    void placesThatAreLeftAreFreeAgain() {
+    void releasedPermitsAreFreeAgain() {
         int taken = takenBy("greedy");
         IntStream.range(0, taken).forEach(each -> fairQuota.release("greedy"));
 
@@ -40,7 +40,7 @@ final class FairQuotaTest {
     }
 
     @Test
-    void aFewAreAnybodysUntilThereIsNone() {
+    void oneCallerMayUseAllOfASmallQuota() {
         FairQuota few = new FairQuota(3);
 
         assertThat(IntStream.range(0, 4).filter(each -> few.tryAcquire("a")).count())

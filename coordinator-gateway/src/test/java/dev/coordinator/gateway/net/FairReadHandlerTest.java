@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A client that sends constantly is read again only after the others. */
 final class FairReadHandlerTest {
 
-    private final List<String> output = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final EmbeddedChannel connection = new EmbeddedChannel();
 
     FairReadHandlerTest() {
@@ -23,34 +23,34 @@ final class FairReadHandlerTest {
         connection.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
             public void read(ChannelHandlerContext ctx) {
-                output.add("read");
+                events.add("read");
             }
         });
     }
 
     @Test
-    void afterALongPieceOthersComeFirst() {
+    void afterALongReadOtherConnectionsComeFirst() {
         connection.writeInbound(Unpooled.wrappedBuffer(new byte[4_000]));
 
         connection.pipeline().read();
         connection.pipeline().read();
 
-        assertThat(output).isEmpty();
+        assertThat(events).isEmpty();
         connection.runScheduledPendingTasks();
-        assertThat(output).containsExactly("read");
+        assertThat(events).containsExactly("read");
     }
 
     @Test
-    void afterAShortPieceItIsReadAtOnce() {
+    void afterAShortReadTheNextFollowsAtOnce() {
         connection.writeInbound(Unpooled.wrappedBuffer(new byte[100]));
 
         connection.pipeline().read();
 
-        assertThat(output).containsExactly("read");
+        assertThat(events).containsExactly("read");
     }
 
     @Test
-    void noPieceIsLongerThanAFewKibibytes() {
+    void noReadIsLongerThanAFewKibibytes() {
         assertThat(connection
                         .config()
                         .getRecvByteBufAllocator()

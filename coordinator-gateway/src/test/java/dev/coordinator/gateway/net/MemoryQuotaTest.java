@@ -12,7 +12,7 @@ final class MemoryQuotaTest {
     private final MemoryQuota held = new MemoryQuota(32 * MEBIBYTE);
 
     @Test
-    void ordinaryAmountIsNotCounted() {
+    void smallAmountIsNotCounted() {
         MemoryQuota.Share share = held.forConnection("a");
 
         assertThat(share.tryReserve(MemoryQuota.FREE_BYTES)).isTrue();
@@ -20,7 +20,7 @@ final class MemoryQuotaTest {
     }
 
     @Test
-    void oneCallerHoldsHalfAtMaxByAnyNumberOfConnections() {
+    void oneCallerHoldsAtMostHalfWithAnyNumberOfConnections() {
         assertThat(takenByOneConnectionOf("greedy")).isEqualTo(16);
         for (int i = 0; i < 100; i++) {
             assertThat(takenByOneConnectionOf("greedy")).isZero();
@@ -30,7 +30,7 @@ final class MemoryQuotaTest {
     }
 
     @Test
-    void whatOneConnectionGivesBackAnotherOfTheSameCallerMayTake() {
+    void releasedBytesAreAvailableToOtherConnectionsOfTheCaller() {
         MemoryQuota.Share first = held.forConnection("a");
         MemoryQuota.Share second = held.forConnection("a");
         first.tryReserve(16 * MEBIBYTE);
@@ -42,7 +42,7 @@ final class MemoryQuotaTest {
     }
 
     @Test
-    void whatIsRefusedIsNotHeldAndWhatIsGivenBackIsFree() {
+    void rejectedAndReleasedBytesAreNotReserved() {
         MemoryQuota.Share share = held.forConnection("a");
         assertThat(share.tryReserve(17 * MEBIBYTE)).isFalse();
         assertThat(held.reservedBytes()).isZero();

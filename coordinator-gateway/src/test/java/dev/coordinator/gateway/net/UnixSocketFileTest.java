@@ -25,7 +25,7 @@ final class UnixSocketFileTest {
     Path folder;
 
     @Test
-    void isInItsPlaceWithItsPermissionsAndNothingBeside() throws IOException {
+    void publishedSocketHasItsPermissionsAndLeavesNoOtherFile() throws IOException {
         UnixSocketFile file = UnixSocketFile.prepare(place("api.sock"));
         try (ServerSocketChannel own = listen(file.bindPath())) {
             assertThat(folder.resolve("api.sock")).doesNotExist();
@@ -41,7 +41,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void replacesWhatAKilledProcessLeft() throws IOException {
+    void socketOfAKilledProcessIsReplaced() throws IOException {
         try (ServerSocketChannel killed = listen(folder.resolve("api.sock"))) {
             assertThat(killed.isOpen()).isTrue();
         }
@@ -55,7 +55,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void leavesAnothersSocketAlone() throws IOException {
+    void socketInUseIsNotReplaced() throws IOException {
         try (ServerSocketChannel another = listen(folder.resolve("api.sock"))) {
             assertThatThrownBy(() -> UnixSocketFile.prepare(place("api.sock")))
                     .isInstanceOf(IOException.class)
@@ -66,7 +66,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void leavesAnotherKindOfFileAlone() throws IOException {
+    void otherKindOfFileIsNotReplaced() throws IOException {
         Files.writeString(folder.resolve("api.sock"), "dear");
 
         assertThatThrownBy(() -> UnixSocketFile.prepare(place("api.sock")))
@@ -76,7 +76,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void leavesWhatAnotherProcessPutInItsPlace() throws IOException {
+    void replacementByAnotherProcessIsNotRemoved() throws IOException {
         UnixSocketFile file = UnixSocketFile.prepare(place("api.sock"));
         try (ServerSocketChannel own = listen(file.bindPath())) {
             file.publish();
@@ -92,7 +92,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void saysWhichPathIsTooLong() throws IOException {
+    void tooLongPathIsNamed() throws IOException {
         Path deep = Files.createDirectories(folder.resolve("d".repeat(100)));
 
         assertThatThrownBy(() -> UnixSocketFile.prepare(new UnixListenAddress(deep.resolve("api.sock"), MODE)))
@@ -102,7 +102,7 @@ final class UnixSocketFileTest {
     }
 
     @Test
-    void saysWhichDirectoryIsMissing() {
+    void missingDirectoryIsNamed() {
         assertThatThrownBy(() -> UnixSocketFile.prepare(place("none/api.sock")))
                 .isInstanceOf(IOException.class)
                 .hasMessage("this directory does not exist: " + folder.resolve("none"));
