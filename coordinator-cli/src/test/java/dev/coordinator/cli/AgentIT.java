@@ -119,7 +119,7 @@ class AgentIT {
         List<String> command = new ArrayList<>(List.of(
                 "curl", "-s", "--unix-socket", sockets.resolve("http.sock").toString()));
         command.addAll(List.of(arguments));
-        return cluster.started(ClusterFixture.surrounded(Map.of(), command.toArray(String[]::new)));
+        return cluster.started(ClusterFixture.withCleanEnvironment(Map.of(), command.toArray(String[]::new)));
     }
 
     private static String printed(Process process) throws IOException {

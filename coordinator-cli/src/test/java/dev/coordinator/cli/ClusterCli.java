@@ -131,7 +131,7 @@ final class ClusterCli {
 
     private Result type(List<Typed> turns, int columns, String... arguments) throws IOException, InterruptedException {
         Path layout = Files.createTempFile(cluster.file(""), "screen", ".txt");
-        Process process = cluster.started(ClusterFixture.surrounded(
+        Process process = cluster.started(ClusterFixture.withCleanEnvironment(
                         Map.of("COORDCTL_ENDPOINTS", endpoints, "TERM", "xterm"), onTerminal(columns, arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(layout.toFile()));
@@ -170,8 +170,8 @@ final class ClusterCli {
     private Result execute(String... command) throws IOException, InterruptedException {
         Path out = Files.createTempFile(cluster.file(""), "out", ".txt");
         Path err = Files.createTempFile(cluster.file(""), "err", ".txt");
-        Process process =
-                cluster.started(ClusterFixture.surrounded(Map.of("COORDCTL_ENDPOINTS", endpoints, "TZ", "UTC"), command)
+        Process process = cluster.started(
+                ClusterFixture.withCleanEnvironment(Map.of("COORDCTL_ENDPOINTS", endpoints, "TZ", "UTC"), command)
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile()));
         if (!process.waitFor(60, TimeUnit.SECONDS)) {

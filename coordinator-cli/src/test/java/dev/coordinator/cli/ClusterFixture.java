@@ -136,7 +136,7 @@ final class ClusterFixture implements AutoCloseable {
     }
 
     private Process launch(String log, Map<String, String> environment, String... command) throws IOException {
-        return started(surrounded(environment, command)
+        return started(withCleanEnvironment(environment, command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file(log).toFile())));
     }
@@ -149,7 +149,7 @@ final class ClusterFixture implements AutoCloseable {
     }
 
     /** Command without variables of the caller that could affect it. */
-    static ProcessBuilder surrounded(Map<String, String> environment, String... command) {
+    static ProcessBuilder withCleanEnvironment(Map<String, String> environment, String... command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("COORD"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

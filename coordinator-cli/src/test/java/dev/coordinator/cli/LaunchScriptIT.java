@@ -47,7 +47,7 @@ class LaunchScriptIT {
     }
 
     private int ends(String line) throws Exception {
-        return ClusterFixture.surrounded(
+        return ClusterFixture.withCleanEnvironment(
                         Map.of(
                                 "COORDCTL",
                                 ClusterFixture.BIN.resolve("coordctl").toString()),

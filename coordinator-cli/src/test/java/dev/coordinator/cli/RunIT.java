@@ -296,7 +296,7 @@ class RunIT {
     }
 
     private static int inBash(String line) throws Exception {
-        return cluster.started(ClusterFixture.surrounded(
+        return cluster.started(ClusterFixture.withCleanEnvironment(
                                 Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpoints()), "bash", "-c", line)
                         .redirectErrorStream(true)
                         .redirectOutput(cluster.file("bash.log").toFile()))

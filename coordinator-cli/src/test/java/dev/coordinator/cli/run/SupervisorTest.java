@@ -51,9 +51,7 @@ class SupervisorTest {
 
         CompletableFuture<Integer> run =
                 supervise(supervisor, () -> hasStarted() ? renewedEvery300Millis(1_200) : Duration.ofSeconds(5));
-        await().until(() -> term.size()
-                > 1); // That it is primary, and that the program can't be started. Files.readAllLines(started()).size()
-        // == 2);
+        await().until(() -> Files.readAllLines(started()).size() == 2);
         supervisor.onSignal("TERM");
 
         assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
