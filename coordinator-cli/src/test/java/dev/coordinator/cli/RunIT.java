@@ -224,6 +224,7 @@ class RunIT {
 
     @Test
     void anUnhealthyPrimaryStopsItsProgramAndReleasesTheLease() throws Exception {
+        cluster.pool(pool, "5m"); // The rival must not depend on an expiry.
         Path healthy = Files.createFile(cluster.file("healthy"));
         Process run = cluster.startRun(
                 pool,
