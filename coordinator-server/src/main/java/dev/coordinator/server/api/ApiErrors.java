@@ -1,16 +1,13 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ErrorStatuses;
 import static dev.coordinator.gateway.net.ErrorStatuses.error;
 import static dev.coordinator.gateway.net.ErrorStatuses.withRetryDelay;
 
 import com.google.protobuf.Any;
-import com.google.protobuf.Duration;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.gateway.net.FairQuota;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
@@ -22,7 +19,6 @@ import dev.coordinator.server.lease.CommandResult.Violation;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -34,7 +30,6 @@ import java.util.function.Supplier;
 
 /** Errors of the API: each has a canonical code, a message for people, and details for programs. */
 final class ApiErrors {
-
 
     private static final int RETRY_MILLIS = 1_000;
 
@@ -103,8 +98,6 @@ final class ApiErrors {
         return error(Code.INTERNAL, "internal error; the log of this node has the details", "BROKEN", Map.of())
                 .build();
     }
-
-
 
     static StatusRuntimeException toException(Status status) {
         return StatusProto.toStatusRuntimeException(status);
@@ -227,7 +220,6 @@ final class ApiErrors {
     private static ErrorTemplate failedPrecondition(String message) {
         return new ErrorTemplate(Code.FAILED_PRECONDITION, message);
     }
-
 
     /** Closes a call that never reaches its service. */
     static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status why) {

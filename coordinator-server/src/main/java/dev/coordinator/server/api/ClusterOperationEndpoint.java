@@ -1,10 +1,9 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ErrorStatuses;
-
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
 import dev.coordinator.server.api.Caller.RequestedBy;
 import dev.coordinator.server.api.FieldViolations.Validated;

@@ -1,9 +1,8 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ErrorStatuses;
-
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
 import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
 import dev.coordinator.gateway.net.RateLimiter;

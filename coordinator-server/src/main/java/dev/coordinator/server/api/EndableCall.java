@@ -1,8 +1,7 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ErrorStatuses;
-
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

@@ -1,9 +1,8 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ErrorStatuses;
-
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
+import dev.coordinator.gateway.net.ErrorStatuses;
 import dev.coordinator.gateway.net.FairQuota;
 import dev.coordinator.gateway.net.ListenerLimits;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;

@@ -1,7 +1,6 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.server.cluster.HostPort;
-
 import dev.coordinator.server.config.DurationText;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.ListenerCertificate;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** Everything about a node and its cluster that an operator should know or repair, as far as that node can tell. */
 final class NodeFindings {
@@ -39,7 +37,6 @@ final class NodeFindings {
 
     /** With fewer writes the 99th percentile is the longest write, and a single one means little. */
     private static final int MIN_WRITES_FOR_P99 = 100;
-
 
     private static final String RELOADED = "fix the file; it is read again every second";
 
@@ -218,7 +215,9 @@ final class NodeFindings {
     private void checkAccess() {
         boolean isExposed = status.getNodesList().stream()
                 .filter(node -> node.getNodeId().equals(self))
-                .anyMatch(node -> HostPort.parse(node.getApiAddress()).filter(HostPort::isLoopback).isEmpty());
+                .anyMatch(node -> HostPort.parse(node.getApiAddress())
+                        .filter(HostPort::isLoopback)
+                        .isEmpty());
         if (!status.hasAccess() && isExposed) {
             warn(
                     "access",

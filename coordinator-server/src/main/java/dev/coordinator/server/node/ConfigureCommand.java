@@ -1,12 +1,12 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
@@ -380,7 +380,6 @@ final class ConfigureCommand implements Callable<Integer> {
                 }
             }
         }
-
 
         /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
         static void rewrite(Path file, byte[] content) throws IOException {

@@ -1,10 +1,10 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;

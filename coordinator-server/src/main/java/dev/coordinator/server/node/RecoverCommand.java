@@ -100,8 +100,9 @@ final class RecoverCommand implements Callable<Integer> {
                 printWarning(out, loaded);
                 clusterIdConfirmation.require(loaded.cluster().id(), out);
                 BackupFile.write(file, backup);
-                log.retire("its state was saved to the backup " + file.toAbsolutePath()
-                        + ". If no new cluster starts from it, remove the file 'retired' to use the data directory again");
+                log.retire(
+                        "its state was saved to the backup " + file.toAbsolutePath()
+                                + ". If no new cluster starts from it, remove the file 'retired' to use the data directory again");
                 printNextSteps(out);
             }
         }

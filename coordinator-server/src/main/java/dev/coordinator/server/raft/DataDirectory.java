@@ -1,8 +1,8 @@
 package dev.coordinator.server.raft;
 
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import java.io.Closeable;
 import java.io.IOException;

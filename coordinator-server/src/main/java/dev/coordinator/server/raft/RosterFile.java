@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -7,7 +8,6 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.gateway.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.signing;
 
-import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
@@ -13,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -205,7 +203,6 @@ public final class SigningKeyStore {
             DurableFiles.writeAtomically(
                     file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII), "rw-------");
         }
-
 
         private static String checksum(List<String> lines) {
             CRC32C crc = new CRC32C();

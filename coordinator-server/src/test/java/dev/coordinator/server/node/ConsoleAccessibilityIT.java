@@ -180,7 +180,7 @@ final class ConsoleAccessibilityIT {
                           parse('1.1h'), parse('0.7d'), parse('1.5ms'),
                         ].map(String).join())""").getAsString())
                 .isEqualTo("0ms,500ms,1.5s,1h 1m 1.5s,7d,1m 32s,9.9s,1h 2m,1d 1h,1m 33s,10s,5400000,1500,null,null"
- + ",3960000,60480000,null");
+                        + ",3960000,60480000,null");
     }
 
     private static void open(String place) throws Exception {

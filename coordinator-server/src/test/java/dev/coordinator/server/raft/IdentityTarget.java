@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -10,7 +11,6 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.fuzz.ChecksumFixer;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -2,9 +2,9 @@ package dev.coordinator.server.api.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.gateway.io.DurableFiles;
 import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.DecodingException;
 import dev.coordinator.server.replication.codec.SnapshotCodec;

@@ -1,7 +1,5 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.Requester;
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.server.cluster.NodeChange;
@@ -9,6 +7,7 @@ import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
 
 /** Log entries ↔ bytes. */
