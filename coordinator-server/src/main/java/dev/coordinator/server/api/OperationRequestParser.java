@@ -119,14 +119,11 @@ final class OperationRequestParser {
         OperationRequestParser parser = new OperationRequestParser(request);
         FieldViolations violations = parser.violations;
         PoolSettings set = request.getSettings();
-        violations.requireUnsigned("settings.check_in_interval_ms", set.getCheckInIntervalMs());
-        violations.requireUnsigned("settings.lease_ttl_ms", set.getLeaseTtlMs());
-        violations.requireUnsigned("settings.safety_margin_ms", set.getSafetyMarginMs());
-        violations.requireUnsigned("settings.retention_ms", set.getRetentionMs());
-        violations.requireUnsigned("settings.flap_window_ms", set.getFlapWindowMs());
-        violations.requireUnsigned("settings.bootstrap_wait_ms", set.getBootstrapWaitMs());
-        violations.requireUnsigned("settings.drain_timeout_ms", set.getDrainTimeoutMs());
-        violations.requireUnsigned("settings.hold_down_ms", set.getHoldDownMs());
+        set.getAllFields().forEach((field, value) -> {
+            if (value instanceof Long millis) {
+                violations.requireUnsigned("settings." + field.getName(), millis);
+            }
+        });
         violations.require(
                 set.getMinCandidates() >= 0,
                 "settings.min_candidates",

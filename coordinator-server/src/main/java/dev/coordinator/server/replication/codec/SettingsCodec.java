@@ -5,7 +5,6 @@ import dev.coordinator.server.lease.PoolSettings;
 import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 
 /** Settings of a pool ↔ protobuf messages: either the explicitly set ones, or all in force. */
 final class SettingsCodec {
@@ -61,25 +60,9 @@ final class SettingsCodec {
      * was in force.
      */
     static PoolSettings decodeAll(Settings in) {
-        SettingsOverrides all = decode(in);
-        return new PoolSettings(
-                present(all.checkInIntervalMillis()),
-                present(all.leaseTtlMillis()),
-                present(all.safetyMarginMillis()),
-                present(all.retentionMillis()),
-                present(all.flapWindowMillis()),
-                all.minCandidates().orElseThrow(SettingsCodec::missing),
-                present(all.bootstrapWaitMillis()),
-                present(all.drainTimeoutMillis()),
-                all.failback().orElseThrow(SettingsCodec::missing),
-                present(all.holdDownMillis()));
-    }
-
-    private static long present(OptionalLong setting) {
-        return setting.orElseThrow(SettingsCodec::missing);
-    }
-
-    private static DecodingException missing() {
-        return new DecodingException("incomplete settings");
+        if (!Settings.getDescriptor().getFields().stream().allMatch(in::hasField)) {
+            throw new DecodingException("incomplete settings");
+        }
+        return decode(in).effective();
     }
 }
