@@ -105,10 +105,10 @@ final class BootstrapCommand implements Callable<Integer> {
          */
         void awaitPermission(NodeConfiguration configuration, Consumer<String> reporter)
                 throws IOException, InterruptedException {
-            RaftNodeConfig settings = ConfigurationMapper.raft(configuration);
-            if (!DataDirectory.hasData(settings.directory())) {
-                new ClusterProbe(settings.withTls(NodeTlsContexts.openRaft(configuration)), 0)
-                        .awaitPermission(reporter);
+            if (!DataDirectory.hasData(configuration.node().dataDir())) {
+                RaftNodeConfig settings =
+                        ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration));
+                new ClusterProbe(settings, 0).awaitPermission(reporter);
             }
         }
 
@@ -123,7 +123,7 @@ final class BootstrapCommand implements Callable<Integer> {
             if (DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
                 return;
             }
-            RaftNodeConfig withTls = settings.withTls(NodeTlsContexts.openRaft(configuration));
+            RaftNodeConfig withTls = ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration));
             Optional<String> objection =
                     new ClusterProbe(withTls, firstIndex).findReasonNotToBootstrap(evenIfOthersAnswer);
             if (objection.isPresent()) {

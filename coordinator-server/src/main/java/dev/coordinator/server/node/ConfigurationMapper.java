@@ -34,18 +34,25 @@ final class ConfigurationMapper {
                 configuration.queue().maxCommands(), configuration.queue().maxBytes());
     }
 
+    /** Without TLS, for commands that exchange no messages with other nodes. */
     static RaftNodeConfig raft(NodeConfiguration configuration) {
+        return raft(configuration, Optional.empty());
+    }
+
+    static RaftNodeConfig raft(NodeConfiguration configuration, Optional<ListenerTls> tls) {
         Map<NodeId, HostPort> members = new TreeMap<>();
         configuration.cluster().nodes().forEach(node -> members.put(new NodeId(node.id()), node.raft()));
-        dev.coordinator.server.config.NodeConfiguration.RaftSettings raft = configuration.raft();
-        return RaftNodeConfig.of(
-                        configuration.cluster().id(),
-                        new NodeId(configuration.node().id()),
-                        configuration.node().dataDir(),
-                        raft.listen(),
-                        members)
-                .withElectionTimeout(raft.electionTimeout())
-                .withSnapshots(raft.snapshotInterval(), raft.snapshotEntries());
+        NodeConfiguration.RaftSettings raft = configuration.raft();
+        return new RaftNodeConfig(
+                configuration.cluster().id(),
+                new NodeId(configuration.node().id()),
+                configuration.node().dataDir(),
+                raft.listen(),
+                members,
+                tls,
+                raft.electionTimeout(),
+                raft.snapshotInterval(),
+                raft.snapshotEntries());
     }
 
     /** The first list of nodes of a new cluster. */

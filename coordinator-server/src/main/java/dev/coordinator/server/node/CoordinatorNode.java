@@ -126,11 +126,7 @@ final class CoordinatorNode implements AutoCloseable {
             WebhookFactory.open(configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads);
             StartupChecks.requireFreeAddresses(configuration);
             RaftNode log = RaftNode.start(
-                    ConfigurationMapper.raft(configuration).withTls(tls.raft()),
-                    rosterHolder,
-                    replica,
-                    nodeMetrics,
-                    failStop);
+                    ConfigurationMapper.raft(configuration, tls.raft()), rosterHolder, replica, nodeMetrics, failStop);
             LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
                 commandPipeline.connect(

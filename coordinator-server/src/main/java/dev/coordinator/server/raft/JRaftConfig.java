@@ -20,6 +20,9 @@ final class JRaftConfig {
 
     private static final int RING_SIZE = 1024;
 
+    /** Size of the entries in memory above which appends are rejected as busy. */
+    private static final long MAX_BUFFERED_BYTES = 256L << 20;
+
     /** Per peer. Usually only a few small requests are in flight. */
     private static final int MAX_REQUESTS_IN_FLIGHT = 32;
 
@@ -68,7 +71,7 @@ final class JRaftConfig {
         options.setEnableLogEntryChecksum(true);
         options.setOpenStatistics(false);
         options.setDisruptorBufferSize(RING_SIZE);
-        options.setMaxLogsInMemoryBytes(settings.maxBufferedBytes());
+        options.setMaxLogsInMemoryBytes(MAX_BUFFERED_BYTES);
         options.setMaxReplicatorInflightMsgs(MAX_REQUESTS_IN_FLIGHT);
         options.setMaxBodySize(MAX_BATCH_BYTES);
         options.setMaxElectionDelayMs(electionJitterMillis(settings.electionTimeout()));

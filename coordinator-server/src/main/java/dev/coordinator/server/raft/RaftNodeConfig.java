@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * @param electionTimeout 100 ms to 1 min, equal on all nodes; a follower waits this long and up to a second more
  * @param snapshotInterval at least 1 s; a snapshot is taken this often if entries were applied
  * @param snapshotEntries at least 1; a snapshot is also taken after this many entries
- * @param maxBufferedBytes at least 1 MiB; size of the entries in memory above which appends are rejected as busy
  */
 public record RaftNodeConfig(
         String clusterId,
@@ -38,15 +37,13 @@ public record RaftNodeConfig(
         Optional<ListenerTls> tls,
         Duration electionTimeout,
         Duration snapshotInterval,
-        long snapshotEntries,
-        long maxBufferedBytes) {
+        long snapshotEntries) {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Duration MIN_ELECTION = Duration.ofMillis(100);
     private static final Duration MAX_ELECTION = Duration.ofMinutes(1);
     private static final Duration MIN_SNAPSHOT = Duration.ofSeconds(1);
     private static final Duration MAX_SNAPSHOT = Duration.ofDays(7);
-    private static final long MIB = 1 << 20;
 
     public RaftNodeConfig {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
@@ -62,56 +59,6 @@ public record RaftNodeConfig(
         requireBetween("the election timeout", electionTimeout, MIN_ELECTION, MAX_ELECTION);
         requireBetween("the snapshot interval", snapshotInterval, MIN_SNAPSHOT, MAX_SNAPSHOT);
         require(snapshotEntries >= 1, "snapshots are taken after at least 1 entry, not " + snapshotEntries);
-        require(maxBufferedBytes >= MIB, "the log buffers at least 1 MiB, not " + maxBufferedBytes + " bytes");
-    }
-
-    /** With defaults for all tuning parameters. */
-    public static RaftNodeConfig of(
-            String clusterId, NodeId self, Path directory, HostPort bind, Map<NodeId, HostPort> members) {
-        return new RaftNodeConfig(
-                clusterId,
-                self,
-                directory,
-                bind,
-                members,
-                Optional.empty(),
-                Duration.ofSeconds(1),
-                Duration.ofMinutes(10),
-                1_000_000,
-                256 * MIB);
-    }
-
-    public RaftNodeConfig withElectionTimeout(Duration timeout) {
-        return new RaftNodeConfig(
-                clusterId,
-                self,
-                directory,
-                bind,
-                members,
-                tls,
-                timeout,
-                snapshotInterval,
-                snapshotEntries,
-                maxBufferedBytes);
-    }
-
-    public RaftNodeConfig withSnapshots(Duration interval, long entries) {
-        return new RaftNodeConfig(
-                clusterId, self, directory, bind, members, tls, electionTimeout, interval, entries, maxBufferedBytes);
-    }
-
-    public RaftNodeConfig withTls(Optional<ListenerTls> listener) {
-        return new RaftNodeConfig(
-                clusterId,
-                self,
-                directory,
-                bind,
-                members,
-                listener,
-                electionTimeout,
-                snapshotInterval,
-                snapshotEntries,
-                maxBufferedBytes);
     }
 
     static void requireClusterId(String clusterId) {

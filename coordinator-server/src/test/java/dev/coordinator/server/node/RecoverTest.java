@@ -15,7 +15,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,7 +97,16 @@ final class RecoverTest {
 
     private static void begin(NodeId node, Path data, Map<NodeId, HostPort> members) throws Exception {
         new InitialSnapshot(5, out -> SnapshotCodec.write(new LeaseStateMachine().snapshot(), out))
-                .bootstrap(RaftNodeConfig.of("c1", node, data, new HostPort("127.0.0.1", 7401), members));
+                .bootstrap(new RaftNodeConfig(
+                        "c1",
+                        node,
+                        data,
+                        new HostPort("127.0.0.1", 7401),
+                        members,
+                        Optional.empty(),
+                        Duration.ofSeconds(1),
+                        Duration.ofMinutes(10),
+                        1_000_000));
     }
 
     private int recover(String... arguments) throws Exception {

@@ -129,10 +129,16 @@ final class TestGroup implements AutoCloseable {
     }
 
     RaftNodeConfig settings(NodeId node) {
-        return RaftNodeConfig.of(clusterId, node, folder(node), address(node), members)
-                .withTls(Optional.ofNullable(tls.get(node)))
-                .withElectionTimeout(Duration.ofMillis(500))
-                .withSnapshots(Duration.ofHours(1), snapshotEntries);
+        return new RaftNodeConfig(
+                clusterId,
+                node,
+                folder(node),
+                address(node),
+                members,
+                Optional.ofNullable(tls.get(node)),
+                Duration.ofMillis(500),
+                Duration.ofHours(1),
+                snapshotEntries);
     }
 
     RosterHolder rosterHolder() {
