@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,8 +33,12 @@ public final class MetricsRegistry {
     private final StorageMetrics storage = new StorageMetrics(metrics);
     private final AccessMetrics access = new AccessMetrics(metrics);
     private final WebhookMetrics webhooks = new WebhookMetrics(metrics);
-    private final SigningMetrics signing = new SigningMetrics(metrics);
-    private final DnsMetrics dns = new DnsMetrics(metrics);
+    private final Counter fencingTokens = metrics.counter(
+            "coordinator_fencing_tokens_total",
+            "Signed fencing tokens that primaries requested, by outcome.",
+            "outcome");
+    private final Counter dnsQueries =
+            metrics.counter("coordinator_dns_queries_total", "DNS queries, by result.", "result");
 
     /** @param version the release that this node runs */
     public MetricsRegistry(String version) {
@@ -68,20 +71,22 @@ public final class MetricsRegistry {
         return webhooks;
     }
 
-    public SigningMetrics signing() {
-        return signing;
-    }
-
-    public DnsMetrics dns() {
-        return dns;
-    }
-
     public StorageMetrics storage() {
         return storage;
     }
 
     public AccessMetrics access() {
         return access;
+    }
+
+    /** Counts a request for a signed fencing token. */
+    public void recordTokenRequest(Enum<?> outcome) {
+        fencingTokens.labelValues(CheckInMetrics.label(outcome)).inc();
+    }
+
+    /** Counts a DNS query. */
+    public void recordDnsQuery(Enum<?> result) {
+        dnsQueries.labelValues(CheckInMetrics.label(result)).inc();
     }
 
     /**
@@ -113,7 +118,66 @@ public final class MetricsRegistry {
                 "coordinator_raft_applied_index",
                 "The last log entry applied on this node.",
                 () -> position.get().applied());
-        NodeStatusMetrics.register(metrics, status);
+        registerStatusGauges(status);
+    }
+
+    private void registerStatusGauges(Supplier<NodeStatus> status) {
+        metrics.gauge(
+                "coordinator_disk_free_bytes",
+                "Free bytes of the file system with the data directory.",
+                () -> status.get().diskFreeBytes());
+        metrics.gauge(
+                "coordinator_disk_bytes",
+                "Size of the file system with the data directory.",
+                () -> status.get().diskTotalBytes());
+        metrics.gauge(
+                "coordinator_log_write_longest_seconds",
+                "The longest log write of the last minute; a write in progress counts with its duration so far.",
+                () -> status.get().longestWriteSeconds());
+        metrics.labeledGauge(
+                "coordinator_raft_voter_heard",
+                "On the leader: 1 if that voter has responded within the last election timeout, else 0.",
+                "node",
+                () -> flags(status.get().voterReachable()));
+        metrics.labeledGauge(
+                "coordinator_certificate_end_timestamp_seconds",
+                "Earliest expiry among the certificates that a listener uses and trusts.",
+                "listener",
+                () -> numbers(status.get().certificateEnds()));
+        metrics.labeledGauge(
+                "coordinator_certificate_failing",
+                "1 while a listener's certificate files can't be used and it continues with the previous ones, else 0.",
+                "listener",
+                () -> flags(status.get().certificateFailures()));
+        metrics.gauge(
+                "coordinator_sessions",
+                "Open sessions (streams of check-ins) on this node.",
+                () -> status.get().sessions());
+        metrics.gauge(
+                "coordinator_watches",
+                "Open watches on this node, over gRPC and HTTP.",
+                () -> status.get().watches());
+        metrics.gauge(
+                "coordinator_waiting_check_ins",
+                "Long-polling check-ins over HTTP that wait for a change on this node.",
+                () -> status.get().waitingCheckIns());
+        metrics.labeledGauge(
+                "coordinator_connections",
+                "Open client connections on this node.",
+                "edge",
+                () -> numbers(status.get().connections()));
+        metrics.gauge(
+                "coordinator_held_bytes",
+                "Memory held by incomplete requests and unread responses, beyond the allowance of each connection.",
+                () -> status.get().heldBytes());
+    }
+
+    private static Stream<Point> flags(Map<String, Boolean> byLabel) {
+        return byLabel.entrySet().stream().map(each -> Point.of(each.getKey(), each.getValue()));
+    }
+
+    private static Stream<Point> numbers(Map<String, ? extends Number> byLabel) {
+        return byLabel.entrySet().stream().map(each -> Point.of(each.getKey(), each.getValue()));
     }
 
     /**
@@ -142,82 +206,6 @@ public final class MetricsRegistry {
      * @param type the HTTP content type
      */
     public record MetricsPage(String type, String text) {}
-
-    /** Gauges of this node's status, read at every scrape. */
-    static final class NodeStatusMetrics {
-
-        private final Supplier<NodeStatus> status;
-
-        private NodeStatusMetrics(Supplier<NodeStatus> status) {
-            this.status = status;
-        }
-
-        static void register(MetricFactory gauges, Supplier<NodeStatus> status) {
-            new NodeStatusMetrics(status).register(gauges);
-        }
-
-        private void register(MetricFactory gauges) {
-            gauges.gauge(
-                    "coordinator_disk_free_bytes",
-                    "Free bytes of the file system with the data directory.",
-                    now(NodeStatus::diskFreeBytes));
-            gauges.gauge(
-                    "coordinator_disk_bytes",
-                    "Size of the file system with the data directory.",
-                    now(NodeStatus::diskTotalBytes));
-            gauges.gauge(
-                    "coordinator_log_write_longest_seconds",
-                    "The longest log write of the last minute; a write in progress counts with its duration so far.",
-                    now(NodeStatus::longestWriteSeconds));
-            gauges.labeledGauge(
-                    "coordinator_raft_voter_heard",
-                    "On the leader: 1 if that voter has responded within the last election timeout, else 0.",
-                    "node",
-                    () -> flags(NodeStatus::voterReachable));
-            gauges.labeledGauge(
-                    "coordinator_certificate_end_timestamp_seconds",
-                    "Earliest expiry among the certificates that a listener uses and trusts.",
-                    "listener",
-                    () -> entries(NodeStatus::certificateEnds).map(each -> Point.of(each.getKey(), each.getValue())));
-            gauges.labeledGauge(
-                    "coordinator_certificate_failing",
-                    "1 while a listener's certificate files can't be used and it continues with the previous ones, else 0.",
-                    "listener",
-                    () -> flags(NodeStatus::certificateFailures));
-            gauges.gauge(
-                    "coordinator_sessions",
-                    "Open sessions (streams of check-ins) on this node.",
-                    now(NodeStatus::sessions));
-            gauges.gauge(
-                    "coordinator_watches", "Open watches on this node, over gRPC and HTTP.", now(NodeStatus::watches));
-            gauges.gauge(
-                    "coordinator_waiting_check_ins",
-                    "Long-polling check-ins over HTTP that wait for a change on this node.",
-                    now(NodeStatus::waitingCheckIns));
-            gauges.labeledGauge(
-                    "coordinator_connections",
-                    "Open client connections on this node.",
-                    "edge",
-                    () -> entries(NodeStatus::connections).map(each -> Point.of(each.getKey(), each.getValue())));
-            gauges.gauge(
-                    "coordinator_held_bytes",
-                    "Memory held by incomplete requests and unread responses, beyond the allowance of each connection.",
-                    now(NodeStatus::heldBytes));
-        }
-
-        private Supplier<Number> now(Function<NodeStatus, Number> part) {
-            return () -> part.apply(status.get());
-        }
-
-        private Stream<Point> flags(Function<NodeStatus, Map<String, Boolean>> part) {
-            return entries(part)
-                    .map(each -> Point.of(each.getKey(), each.getValue().booleanValue()));
-        }
-
-        private <V> Stream<Map.Entry<String, V>> entries(Function<NodeStatus, Map<String, V>> part) {
-            return part.apply(status.get()).entrySet().stream();
-        }
-    }
 
     /**
      * Position of a node in the log.
@@ -266,47 +254,6 @@ public final class MetricsRegistry {
             certificateEnds = Map.copyOf(certificateEnds);
             certificateFailures = Map.copyOf(certificateFailures);
             connections = Map.copyOf(connections);
-        }
-    }
-
-    /** Metrics of the DNS queries that this node received. */
-    public static final class DnsMetrics {
-
-        private final Counter queries;
-
-        DnsMetrics(MetricFactory metrics) {
-            queries = metrics.counter("coordinator_dns_queries_total", "DNS queries, by result.", "result");
-        }
-
-        /**
-         * Counts a query.
-         *
-         * @param result one of a small closed set
-         */
-        public void recordQuery(Enum<?> result) {
-            queries.labelValues(CheckInMetrics.label(result)).inc();
-        }
-    }
-
-    /** Metrics of signed fencing tokens that this node was asked for. */
-    public static final class SigningMetrics {
-
-        private final Counter tokens;
-
-        SigningMetrics(MetricFactory metrics) {
-            tokens = metrics.counter(
-                    "coordinator_fencing_tokens_total",
-                    "Signed fencing tokens that primaries requested, by outcome.",
-                    "outcome");
-        }
-
-        /**
-         * Counts a request for a token.
-         *
-         * @param outcome one of a small closed set
-         */
-        public void recordRequest(Enum<?> outcome) {
-            tokens.labelValues(CheckInMetrics.label(outcome)).inc();
         }
     }
 }

@@ -19,7 +19,6 @@ import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
-import dev.coordinator.server.metrics.MetricsRegistry.DnsMetrics;
 import dev.coordinator.server.node.LocalNodeStatus.NodeStatusCollector;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.outbox.Outbox;
@@ -157,7 +156,7 @@ final class CoordinatorNode implements AutoCloseable {
                         membershipReconciler::progress,
                         self,
                         peerStatusTracker);
-                startDns(apiSecurity, reads, rosterHolder, metricsRegistry.dns());
+                startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
                         apiSecurity,
@@ -187,7 +186,7 @@ final class CoordinatorNode implements AutoCloseable {
         }
 
         private void startDns(
-                ApiSecurity apiSecurity, ReplicaReader reads, RosterHolder rosterHolder, DnsMetrics metrics)
+                ApiSecurity apiSecurity, ReplicaReader reads, RosterHolder rosterHolder, MetricsRegistry metrics)
                 throws IOException {
             Optional<HostPort> listen = configuration.dns().listen();
             if (listen.isPresent()) {
@@ -199,7 +198,7 @@ final class CoordinatorNode implements AutoCloseable {
                         () -> rosterHolder.current().members().values().stream()
                                 .map(node -> node.api().host())
                                 .toList(),
-                        metrics::recordQuery,
+                        metrics::recordDnsQuery,
                         apiSecurity.limits());
                 threads.onClose(dns::close);
             }
@@ -249,7 +248,7 @@ final class CoordinatorNode implements AutoCloseable {
                     publicKeys,
                     commandPipeline::estimatedTime,
                     commandPipeline::publishKey);
-            TokenSigner signer = new TokenSigner(configuration.cluster().id(), keys, metrics.signing()::recordRequest);
+            TokenSigner signer = new TokenSigner(configuration.cluster().id(), keys, metrics::recordTokenRequest);
             threads.onClose(signer::close);
             threads.everySecond(keys::tick);
             return new SigningContext(

@@ -61,8 +61,8 @@ final class ExportedMetrics {
         metricsRegistry.access().recordLimitReached(Role.PRIMARY);
         metricsRegistry.access().recordRejectedPeer();
         metricsRegistry.access().recordLostAuditLine();
-        metricsRegistry.signing().recordRequest(Role.PRIMARY);
-        metricsRegistry.dns().recordQuery(Role.PRIMARY);
+        metricsRegistry.recordTokenRequest(Role.PRIMARY);
+        metricsRegistry.recordDnsQuery(Role.PRIMARY);
         metricsRegistry.state().update(statistics(), ClusterTime.ZERO);
         metricsRegistry
                 .webhooks()
