@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import com.google.common.base.Throwables;
 import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
@@ -124,7 +125,8 @@ final class GrpcServer {
     }
 
     private static IOException cannotListen(Object listenAddress, IOException cause) {
-        return new IOException("the API can't listen on " + listenAddress + ": " + rootMessage(cause), cause);
+        String why = Throwables.getRootCause(cause).getMessage();
+        return new IOException("the API can't listen on " + listenAddress + ": " + why, cause);
     }
 
     private void serve(NettyServerBuilder server) throws IOException {
@@ -151,14 +153,6 @@ final class GrpcServer {
                 .permitKeepAliveTime(MIN_CLIENT_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES);
-    }
-
-    private static String rootMessage(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return String.valueOf(root.getMessage());
     }
 
     /** Number of open connections. */

@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
 import dev.coordinator.server.api.Caller.RequestedBy;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.lease.Command;
@@ -34,9 +35,6 @@ import java.util.function.Supplier;
  */
 final class OperationRequestParser {
 
-    private static final long EARLIEST_SECOND = -62_135_596_800L;
-    private static final long LATEST_SECOND = 253_402_300_799L;
-
     private final FieldViolations violations = new FieldViolations();
     private final String pool;
     private final RequestedBy requester;
@@ -59,7 +57,8 @@ final class OperationRequestParser {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
         parser.validateInstant("at", request.hasAt(), request.getAt());
-        return parser.toCommand(() -> new Operation.Schedule(optional(request.getTo()), millis(request.getAt())));
+        return parser.toCommand(
+                () -> new Operation.Schedule(optional(request.getTo()), Timestamps.toMillis(request.getAt())));
     }
 
     static Validated<Command.Operate> parse(CancelSwitchOverRequest request) {
@@ -154,21 +153,9 @@ final class OperationRequestParser {
     }
 
     private void validateInstant(String field, boolean isSet, Timestamp value) {
-        if (!isSet || !isTime(value)) {
+        if (!isSet || !Timestamps.isValid(value)) {
             violations.add(field, "a time from 0001-01-01 to 9999-12-31", isSet ? value.getSeconds() + " s" : "");
         }
-    }
-
-    /** The range that protobuf defines. */
-    private static boolean isTime(Timestamp value) {
-        return value.getSeconds() >= EARLIEST_SECOND
-                && value.getSeconds() <= LATEST_SECOND
-                && value.getNanos() >= 0
-                && value.getNanos() < 1_000_000_000;
-    }
-
-    private static long millis(Timestamp at) {
-        return Math.addExact(Math.multiplyExact(at.getSeconds(), 1000L), at.getNanos() / 1_000_000);
     }
 
     private Validated<Command.Operate> toCommand(Supplier<Operation> operation) {

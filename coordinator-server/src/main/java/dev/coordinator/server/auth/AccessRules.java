@@ -1,12 +1,12 @@
 package dev.coordinator.server.auth;
 
+import com.google.common.hash.Hashing;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessPolicy.GrantedPermissions;
 import dev.coordinator.server.config.Glob;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -162,12 +162,8 @@ record AccessRules(
         }
 
         static TokenHash of(String token) {
-            try {
-                return new TokenHash(
-                        MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
+            return new TokenHash(
+                    Hashing.sha256().hashString(token, StandardCharsets.UTF_8).asBytes());
         }
 
         static Optional<TokenHash> parse(String text) {

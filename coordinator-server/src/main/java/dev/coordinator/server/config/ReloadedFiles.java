@@ -1,15 +1,14 @@
 package dev.coordinator.server.config;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import dev.coordinator.server.config.BoundedTextFile.UnreadableException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -91,13 +90,9 @@ public final class ReloadedFiles<T> {
 
     /** Returns a short hash of the files in use, by which the nodes of a cluster can be compared. */
     public synchronized String fingerprint() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            loaded.values().forEach(content -> digest.update(content.text().getBytes(StandardCharsets.UTF_8)));
-            return "sha256:" + HexFormat.of().formatHex(digest.digest()).substring(0, FINGERPRINT_DIGITS);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        Hasher hasher = Hashing.sha256().newHasher();
+        loaded.values().forEach(content -> hasher.putString(content.text(), StandardCharsets.UTF_8));
+        return "sha256:" + hasher.hash().toString().substring(0, FINGERPRINT_DIGITS);
     }
 
     /** Checks the files for changes. Call it about once a second, on a thread that may wait for a disk. */

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import com.google.common.base.Throwables;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -399,7 +400,9 @@ public final class RaftNode implements ReplicatedLog {
 
     private static RaftStartException cannotListen(HostPort bind, Exception refused) {
         return new RaftStartException(
-                "can't listen on " + bind + ": " + rootOf(refused).getMessage(), refused);
+                "can't listen on " + bind + ": "
+                        + Throwables.getRootCause(refused).getMessage(),
+                refused);
     }
 
     /** Not on the apply thread, because JRaft deletes a directory on the thread that requests a snapshot. */
@@ -450,14 +453,6 @@ public final class RaftNode implements ReplicatedLog {
         } catch (IOException | RuntimeException failed) {
             LOG.warn("event=not-closed-in-order what=\"{}\"", what, failed);
         }
-    }
-
-    private static Throwable rootOf(Throwable thrown) {
-        Throwable root = thrown;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     @FunctionalInterface

@@ -1,12 +1,11 @@
 package dev.coordinator.server.signing;
 
+import com.google.common.hash.Hashing;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -191,13 +190,10 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
         /** Thumbprint of the key (RFC 7638). Depends only on the key, so no other key can be published with the same id. */
         public String id() {
             String canonical = "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"" + x + "\",\"y\":\"" + y + "\"}";
-            try {
-                byte[] digest =
-                        MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(StandardCharsets.US_ASCII));
-                return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("this Java runtime does not support SHA-256", e);
-            }
+            byte[] digest = Hashing.sha256()
+                    .hashString(canonical, StandardCharsets.US_ASCII)
+                    .asBytes();
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
         }
     }
 

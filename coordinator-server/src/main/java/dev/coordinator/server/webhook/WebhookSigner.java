@@ -1,8 +1,8 @@
 package dev.coordinator.server.webhook;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signer with all configured secrets, newest first. Each message has a signature by every secret, so that the receiver
@@ -40,17 +38,16 @@ record WebhookSigner(List<WebhookSecret> webhookSecrets) {
     static final class WebhookSecret {
 
         private static final Pattern SHAPE = Pattern.compile("whsec_((?:[A-Za-z0-9+/]{64,76}\\s+)?[A-Za-z0-9+/]+=*)");
-        private static final String ALGORITHM = "HmacSHA256";
         private static final int MIN_BYTES = 24;
         private static final int MAX_BYTES = 64;
         private static final int ID_BYTES = 4;
 
-        private final SecretKeySpec key;
+        private final HashFunction hmac;
         private final String id;
 
         private WebhookSecret(byte[] bytes) {
-            key = new SecretKeySpec(bytes, ALGORITHM);
-            id = HexFormat.of().formatHex(digest(bytes), 0, ID_BYTES);
+            hmac = Hashing.hmacSha256(bytes);
+            id = HexFormat.of().formatHex(Hashing.sha256().hashBytes(bytes).asBytes(), 0, ID_BYTES);
         }
 
         /**
@@ -79,22 +76,8 @@ record WebhookSigner(List<WebhookSecret> webhookSecrets) {
 
         /** Returns {@code v1,} and the base64 of the HMAC-SHA256 of {@code text}. */
         String sign(String text) {
-            try {
-                Mac mac = Mac.getInstance(ALGORITHM);
-                mac.init(key);
-                byte[] signature = mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-                return "v1," + Base64.getEncoder().encodeToString(signature);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every Java has " + ALGORITHM, e);
-            }
-        }
-
-        private static byte[] digest(byte[] bytes) {
-            try {
-                return MessageDigest.getInstance("SHA-256").digest(bytes);
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
+            byte[] signature = hmac.hashString(text, StandardCharsets.UTF_8).asBytes();
+            return "v1," + Base64.getEncoder().encodeToString(signature);
         }
 
         /** Without the key. */

@@ -1,5 +1,9 @@
 package dev.coordinator.server.api.backup;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.gateway.io.DurableFiles;
@@ -26,10 +30,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
@@ -102,8 +103,8 @@ public final class BackupFile {
         private static final int MAX_RECORD_BYTES = 1 << 20;
 
         private final String name;
-        private final MessageDigest fingerprint = BackupRecordWriter.sha256();
-        private final MessageDigest digest = BackupRecordWriter.sha256();
+        private final HashingInputStream fingerprint;
+        private final Hasher digest = Hashing.sha256().newHasher();
         private final DataInputStream in;
         private long offset;
         private long bytes;
@@ -111,7 +112,8 @@ public final class BackupFile {
 
         BackupReader(String name, InputStream in) {
             this.name = name;
-            this.in = new DataInputStream(new DigestInputStream(new BufferedInputStream(in), fingerprint));
+            this.fingerprint = new HashingInputStream(Hashing.sha256(), new BufferedInputStream(in));
+            this.in = new DataInputStream(fingerprint);
         }
 
         LoadedBackup read() throws IOException {
@@ -124,7 +126,7 @@ public final class BackupFile {
             if (!BackupRecordWriter.header(backup).equals(header)) {
                 throw new BackupException(name + " is inconsistent: its header does not match its state");
             }
-            return new LoadedBackup(backup, HexFormat.of().formatHex(fingerprint.digest()));
+            return new LoadedBackup(backup, fingerprint.hash().toString());
         }
 
         private BackupHeader header() throws IOException {
@@ -215,7 +217,8 @@ public final class BackupFile {
         }
 
         private void verifyEnd(BackupEnd end) throws BackupException {
-            boolean whole = end.getBytes() == bytes && end.getSha256().equals(ByteString.copyFrom(digest.digest()));
+            boolean whole = end.getBytes() == bytes
+                    && end.getSha256().equals(ByteString.copyFrom(digest.hash().asBytes()));
             if (!whole) {
                 throw new BackupException(name + " is damaged: its overall checksum does not match; use another copy");
             }
@@ -262,7 +265,7 @@ public final class BackupFile {
                 }
                 part = record.getPart().getData().toByteArray();
                 used = 0;
-                digest.update(part);
+                digest.putBytes(part);
                 bytes += part.length;
                 return true;
             }
@@ -283,9 +286,8 @@ public final class BackupFile {
          * code only with a probability of 2^-64.
          */
         public String confirmationCode(String arguments) {
-            MessageDigest digest = BackupRecordWriter.sha256();
-            digest.update((fingerprint + " " + arguments).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest.digest()).substring(0, MARK_DIGITS);
+            HashCode hash = Hashing.sha256().hashString(fingerprint + " " + arguments, StandardCharsets.UTF_8);
+            return hash.toString().substring(0, MARK_DIGITS);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api.backup;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
@@ -12,8 +14,6 @@ import dev.coordinator.v1.BackupSource;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Converts a backup to the records in which it is sent and stored, one at a time. */
 public final class BackupRecordWriter {
@@ -90,7 +90,7 @@ public final class BackupRecordWriter {
     private static final class Parts extends OutputStream {
 
         private final Sink sink;
-        private final MessageDigest digest = sha256();
+        private final Hasher digest = Hashing.sha256().newHasher();
         private long bytes;
         private int poolsWritten;
 
@@ -111,7 +111,7 @@ public final class BackupRecordWriter {
         }
 
         private void part(byte[] data, int from, int count) throws IOException {
-            digest.update(data, from, count);
+            digest.putBytes(data, from, count);
             bytes += count;
             BackupPart part = BackupPart.newBuilder()
                     .setData(ByteString.copyFrom(data, from, count))
@@ -122,16 +122,8 @@ public final class BackupRecordWriter {
         BackupEnd end() {
             return BackupEnd.newBuilder()
                     .setBytes(bytes)
-                    .setSha256(ByteString.copyFrom(digest.digest()))
+                    .setSha256(ByteString.copyFrom(digest.hash().asBytes()))
                     .build();
-        }
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
         }
     }
 }
