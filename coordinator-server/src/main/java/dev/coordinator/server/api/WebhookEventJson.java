@@ -2,8 +2,8 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.gateway.http.GatewayJson;
 import dev.coordinator.server.lease.Change;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
 import dev.coordinator.v1.Missed;
@@ -32,7 +32,7 @@ public final class WebhookEventJson implements PayloadWriter {
     }
 
     @Override
-    public String missed(WebhookName webhook, String id, EventId upTo) {
+    public String missed(WebhookName webhook, String id, ChangeId upTo) {
         return GatewayJson.print(envelope(webhook, id)
                 .setType("missed")
                 .setMissed(Missed.newBuilder().setUpToLogIndex(upTo.index()))

@@ -1,6 +1,6 @@
 package dev.coordinator.server.outbox;
 
-import dev.coordinator.server.outbox.Outbox.EventId;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,16 +13,16 @@ import java.util.TreeSet;
  * Delivery progress of one webhook. All parts only rise, so updates may arrive in any order and more than once.
  *
  * @param next first event that is still to be delivered; all earlier ones were delivered, filtered out, or missed
- * @param missedUpTo last event that may have been dropped without delivery; {@link EventId#NONE} if none was
+ * @param missedUpTo last event that may have been dropped without delivery; {@link ChangeId#NONE} if none was
  * @param missedNoticeSentUpTo last dropped event that the receiver was notified about
  */
-public record DeliveryProgress(EventId next, EventId missedUpTo, EventId missedNoticeSentUpTo) {
+public record DeliveryProgress(ChangeId next, ChangeId missedUpTo, ChangeId missedNoticeSentUpTo) {
 
-    public static final DeliveryProgress NONE = new DeliveryProgress(EventId.NONE, EventId.NONE, EventId.NONE);
+    public static final DeliveryProgress NONE = new DeliveryProgress(ChangeId.NONE, ChangeId.NONE, ChangeId.NONE);
 
     /** Progress of a new webhook, which receives the events after a log entry. */
     static DeliveryProgress from(long index) {
-        return new DeliveryProgress(EventId.after(index), EventId.NONE, EventId.NONE);
+        return new DeliveryProgress(ChangeId.after(index), ChangeId.NONE, ChangeId.NONE);
     }
 
     /** Maximum of both, for each part. */
@@ -38,8 +38,8 @@ public record DeliveryProgress(EventId next, EventId missedUpTo, EventId missedN
         return missedUpTo.compareTo(missedNoticeSentUpTo) > 0;
     }
 
-    DeliveryProgress withDropped(EventId id) {
-        return next.compareTo(id) > 0 ? this : max(new DeliveryProgress(id.next(), id, EventId.NONE));
+    DeliveryProgress withDropped(ChangeId id) {
+        return next.compareTo(id) > 0 ? this : max(new DeliveryProgress(id.next(), id, ChangeId.NONE));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.coordinator.server.outbox;
 
 import dev.coordinator.server.lease.Change;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,7 @@ public final class Outbox {
     public static final int MAX_WEBHOOKS = 64;
 
     private final LongSupplier monotonicNanos;
-    private final NavigableMap<EventId, QueuedEvent> events = new TreeMap<>();
+    private final NavigableMap<ChangeId, QueuedEvent> events = new TreeMap<>();
     private final NavigableMap<WebhookName, DeliveryProgress> webhooks = new TreeMap<>();
     private volatile Runnable newEventListener = () -> {};
 
@@ -84,7 +85,7 @@ public final class Outbox {
     }
 
     /** First events from {@code from} on, in order. */
-    public synchronized List<QueuedEvent> events(EventId from, int max) {
+    public synchronized List<QueuedEvent> events(ChangeId from, int max) {
         return events.tailMap(from, true).values().stream().limit(max).toList();
     }
 
@@ -95,11 +96,11 @@ public final class Outbox {
         long now = monotonicNanos.getAsLong();
         int ordinal = 0;
         for (Change change : changes) {
-            EventId id = new EventId(logIndex, ordinal++);
+            ChangeId id = new ChangeId(logIndex, ordinal++);
             events.put(id, new QueuedEvent(new Event(id, change), now));
         }
         while (events.size() > MAX_EVENTS) {
-            EventId oldest = events.pollFirstEntry().getKey();
+            ChangeId oldest = events.pollFirstEntry().getKey();
             webhooks.replaceAll((name, deliveryProgress) -> deliveryProgress.withDropped(oldest));
         }
         return true;
@@ -117,10 +118,10 @@ public final class Outbox {
                 webhooks.put(name, DeliveryProgress.from(logIndex));
             }
         });
-        List<EventId> needed = new ArrayList<>();
+        List<ChangeId> needed = new ArrayList<>();
         webhooks.values().forEach(deliveryProgress -> needed.add(deliveryProgress.next()));
         needed.stream()
-                .min(EventId::compareTo)
+                .min(ChangeId::compareTo)
                 .ifPresentOrElse(first -> events.headMap(first, false).clear(), events::clear);
     }
 
@@ -132,7 +133,7 @@ public final class Outbox {
     public record QueuedEvent(Event event, long nanos) {}
 
     /** Change that must be delivered to webhooks. */
-    public record Event(EventId id, Change change) {}
+    public record Event(ChangeId id, Change change) {}
 
     /** Immutable snapshot of an outbox: webhooks in order of name, events in log order. */
     public record OutboxSnapshot(SortedMap<WebhookName, DeliveryProgress> webhooks, List<Event> events) {
@@ -143,50 +144,6 @@ public final class Outbox {
         public OutboxSnapshot {
             webhooks = Collections.unmodifiableSortedMap(new TreeMap<>(webhooks));
             events = List.copyOf(events);
-        }
-    }
-
-    /**
-     * Id of an event, the same on every node.
-     *
-     * @param index index of the log entry that caused the change
-     * @param ordinal position among the changes of that entry, from 0
-     */
-    public record EventId(long index, int ordinal) implements Comparable<EventId> {
-
-        /** Lower than every other id. */
-        public static final EventId NONE = new EventId(0, 0);
-
-        public EventId {
-            if (index < 0 || ordinal < 0) {
-                throw new IllegalArgumentException(
-                        "an event id must not have negative parts: " + index + " " + ordinal);
-            }
-        }
-
-        /** First id after all changes of a log entry. */
-        public static EventId after(long index) {
-            return new EventId(index + 1, 0);
-        }
-
-        /** First id after this change. */
-        public EventId next() {
-            return new EventId(index, ordinal + 1);
-        }
-
-        public EventId later(EventId other) {
-            return compareTo(other) >= 0 ? this : other;
-        }
-
-        @Override
-        public int compareTo(EventId other) {
-            int byIndex = Long.compare(index, other.index);
-            return byIndex != 0 ? byIndex : Integer.compare(ordinal, other.ordinal);
-        }
-
-        @Override
-        public String toString() {
-            return index + "-" + ordinal;
         }
     }
 

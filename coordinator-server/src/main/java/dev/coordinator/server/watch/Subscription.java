@@ -1,8 +1,8 @@
 package dev.coordinator.server.watch;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.watch.WatchCursor.StreamPosition;
 import dev.coordinator.server.watch.WatchHub.ChangeBuffer;
 import dev.coordinator.server.watch.WatchHub.ChangeBuffer.BufferedChange;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
@@ -33,7 +33,7 @@ final class Subscription {
     private Optional<InitialState> initialState = Optional.empty();
     private boolean resyncDue;
     private boolean pageAwaited;
-    private StreamPosition next = StreamPosition.NOWHERE;
+    private ChangeId next = ChangeId.NONE;
     private long pending = NONE;
     private boolean caughtUp;
     private int backlog;
@@ -51,8 +51,7 @@ final class Subscription {
     }
 
     void start(Optional<WatchCursor> cursor) {
-        Optional<StreamPosition> streamPosition =
-                cursor.filter(hub::isOfThisCluster).map(WatchCursor::position);
+        Optional<ChangeId> streamPosition = cursor.filter(hub::isOfThisCluster).map(WatchCursor::position);
         if (streamPosition.isPresent() && buffer.hasAllFrom(streamPosition.get())) {
             follow(streamPosition.get());
             sendAvailable();
@@ -78,7 +77,7 @@ final class Subscription {
     void stateReplaced(long logIndex) {
         boolean missed = loadingState
                 .map(state -> state.hasPages() && state.firstIndex() < logIndex)
-                .orElse(next.isBefore(StreamPosition.after(logIndex)));
+                .orElse(next.isBefore(ChangeId.after(logIndex)));
         if (!ended && missed) {
             readState(true);
         }
@@ -115,12 +114,12 @@ final class Subscription {
     private void sendInitialState(InitialState state) {
         if (resyncDue && watcher.isReady()) {
             resyncDue = false;
-            send(StreamPosition.NOWHERE, new WatchMessage.Resync());
+            send(ChangeId.NONE, new WatchMessage.Resync());
         }
         while (!resyncDue && watcher.isReady()) {
             Optional<PoolView> pool = state.pollUnsent();
             if (pool.isPresent()) {
-                send(StreamPosition.NOWHERE, new WatchMessage.CurrentState(pool.get()));
+                send(ChangeId.NONE, new WatchMessage.CurrentState(pool.get()));
             } else if (state.isComplete()) {
                 finishInitialState(state);
                 return;
@@ -150,7 +149,7 @@ final class Subscription {
     }
 
     private void finishInitialState(InitialState state) {
-        StreamPosition from = StreamPosition.after(state.firstIndex());
+        ChangeId from = ChangeId.after(state.firstIndex());
         if (!buffer.hasAllFrom(from)) {
             handleMissedChanges(from);
             return;
@@ -158,10 +157,10 @@ final class Subscription {
         loadingState = Optional.empty();
         initialState = Optional.of(state);
         follow(from);
-        send(state.isConsistent() ? from : StreamPosition.NOWHERE, new WatchMessage.Synced());
+        send(state.isConsistent() ? from : ChangeId.NONE, new WatchMessage.Synced());
     }
 
-    private void follow(StreamPosition from) {
+    private void follow(ChangeId from) {
         next = from;
         pending = buffer.firstNumberFrom(from);
         caughtUp = false;
@@ -206,11 +205,11 @@ final class Subscription {
      * Cursor after a change. While pages reflect different log entries there is no exact position, and the watch must
      * start again.
      */
-    private StreamPosition cursorAfter(BufferedChange each) {
+    private ChangeId cursorAfter(BufferedChange each) {
         boolean exact = initialState
                 .map(state -> state.isConsistent() || each.streamPosition().index() > state.lastIndex())
                 .orElse(true);
-        return exact ? each.streamPosition().next() : StreamPosition.NOWHERE;
+        return exact ? each.streamPosition().next() : ChangeId.NONE;
     }
 
     private boolean matches(BufferedChange each) {
@@ -222,7 +221,7 @@ final class Subscription {
                         .orElse(true);
     }
 
-    private void handleMissedChanges(StreamPosition from) {
+    private void handleMissedChanges(ChangeId from) {
         if (buffer.isReplacedBySnapshot(from)) {
             readState(true);
         } else {
@@ -235,7 +234,7 @@ final class Subscription {
         watcher.closedAsTooSlow();
     }
 
-    private void send(StreamPosition streamPosition, WatchMessage message) {
+    private void send(ChangeId streamPosition, WatchMessage message) {
         watcher.send(hub.cursor(streamPosition), message);
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.server.watch;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,9 +14,14 @@ public final class WatchCursor {
     private static final Pattern SHAPE = Pattern.compile("(.+)-(\\d{1,18})-(\\d{1,9})");
 
     private final String clusterId;
-    private final StreamPosition streamPosition;
 
-    WatchCursor(String clusterId, StreamPosition streamPosition) {
+    /**
+     * The first change that the watch has not received yet. {@link ChangeId#NONE} is older than all buffered changes: a
+     * watch that resumes there starts again with the current state.
+     */
+    private final ChangeId streamPosition;
+
+    WatchCursor(String clusterId, ChangeId streamPosition) {
         this.clusterId = clusterId;
         this.streamPosition = streamPosition;
     }
@@ -29,8 +35,7 @@ public final class WatchCursor {
         if (!parts.matches()) {
             return Optional.empty();
         }
-        StreamPosition streamPosition =
-                new StreamPosition(Long.parseLong(parts.group(2)), Integer.parseInt(parts.group(3)));
+        ChangeId streamPosition = new ChangeId(Long.parseLong(parts.group(2)), Integer.parseInt(parts.group(3)));
         return Optional.of(new WatchCursor(parts.group(1), streamPosition));
     }
 
@@ -43,49 +48,7 @@ public final class WatchCursor {
         return clusterId.equals(cluster);
     }
 
-    StreamPosition position() {
+    ChangeId position() {
         return streamPosition;
-    }
-
-    /**
-     * Position in the stream of changes: the first change that a watch has not received yet.
-     *
-     * @param index index of the log entry
-     * @param ordinal position among the changes of that entry, from 0
-     */
-    record StreamPosition(long index, int ordinal) implements Comparable<StreamPosition> {
-
-        /**
-         * Start of the stream, which is older than all buffered changes: a watch that resumes here starts again with the
-         * current state.
-         */
-        static final StreamPosition NOWHERE = new StreamPosition(0, 0);
-
-        StreamPosition {
-            if (index < 0 || ordinal < 0) {
-                throw new IllegalArgumentException(
-                        "a stream position must not have negative parts: " + index + " " + ordinal);
-            }
-        }
-
-        /** Position after all changes of a log entry. */
-        static StreamPosition after(long index) {
-            return new StreamPosition(index + 1, 0);
-        }
-
-        /** Position after this change. */
-        StreamPosition next() {
-            return new StreamPosition(index, ordinal + 1);
-        }
-
-        boolean isBefore(StreamPosition other) {
-            return compareTo(other) < 0;
-        }
-
-        @Override
-        public int compareTo(StreamPosition other) {
-            int byIndex = Long.compare(index, other.index);
-            return byIndex != 0 ? byIndex : Integer.compare(ordinal, other.ordinal);
-        }
     }
 }

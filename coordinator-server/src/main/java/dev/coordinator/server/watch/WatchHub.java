@@ -2,8 +2,8 @@ package dev.coordinator.server.watch;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.lease.Change;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.watch.WatchCursor.StreamPosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -153,7 +153,7 @@ public final class WatchHub implements AutoCloseable {
         return cursor.isOf(clusterId);
     }
 
-    WatchCursor cursor(StreamPosition streamPosition) {
+    WatchCursor cursor(ChangeId streamPosition) {
         return new WatchCursor(clusterId, streamPosition);
     }
 
@@ -306,12 +306,12 @@ public final class WatchHub implements AutoCloseable {
     static final class ChangeBuffer {
 
         /** Change with its position in the log. */
-        record BufferedChange(StreamPosition streamPosition, Change change) {}
+        record BufferedChange(ChangeId streamPosition, Change change) {}
 
         private final BufferedChange[] slots;
         private long first;
         private long end;
-        private StreamPosition known = StreamPosition.after(0);
+        private ChangeId known = ChangeId.after(0);
         private long replacedAt;
 
         ChangeBuffer(int capacity) {
@@ -325,7 +325,7 @@ public final class WatchHub implements AutoCloseable {
                     known = slots[slot(first)].streamPosition().next();
                     first++;
                 }
-                slots[slot(end)] = new BufferedChange(new StreamPosition(logIndex, ordinal++), change);
+                slots[slot(end)] = new BufferedChange(new ChangeId(logIndex, ordinal++), change);
                 end++;
             }
         }
@@ -333,7 +333,7 @@ public final class WatchHub implements AutoCloseable {
         /** Clears the buffer, because a snapshot has replaced all changes up to {@code logIndex}. */
         synchronized void clear(long logIndex) {
             first = end;
-            known = StreamPosition.after(logIndex);
+            known = ChangeId.after(logIndex);
             replacedAt = logIndex;
         }
 
@@ -348,17 +348,17 @@ public final class WatchHub implements AutoCloseable {
         }
 
         /** Whether the buffer contains all changes from {@code place} on. */
-        synchronized boolean hasAllFrom(StreamPosition streamPosition) {
+        synchronized boolean hasAllFrom(ChangeId streamPosition) {
             return !streamPosition.isBefore(known);
         }
 
         /** Whether {@code place} is part of the log that a snapshot has replaced. */
-        synchronized boolean isReplacedBySnapshot(StreamPosition streamPosition) {
+        synchronized boolean isReplacedBySnapshot(ChangeId streamPosition) {
             return streamPosition.index() <= replacedAt;
         }
 
         /** Number of the first change from {@code place} on. */
-        synchronized long firstNumberFrom(StreamPosition streamPosition) {
+        synchronized long firstNumberFrom(ChangeId streamPosition) {
             long low = first;
             long high = end;
             while (low < high) {

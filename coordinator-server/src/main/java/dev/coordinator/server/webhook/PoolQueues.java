@@ -1,7 +1,7 @@
 package dev.coordinator.server.webhook;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -27,7 +27,7 @@ final class PoolQueues {
     private final Deque<PoolQueue> ready = new ArrayDeque<>();
     private final PriorityQueue<DelayedQueue> delayed =
             new PriorityQueue<>(Comparator.comparingLong(DelayedQueue::until).thenComparingLong(DelayedQueue::order));
-    private final TreeMap<EventId, QueuedEvent> all = new TreeMap<>();
+    private final TreeMap<ChangeId, QueuedEvent> all = new TreeMap<>();
     private long order;
 
     void add(QueuedEvent queued) {

@@ -3,10 +3,10 @@ package dev.coordinator.server.webhook;
 import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.lease.Change;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.Outbox;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
@@ -57,9 +57,9 @@ final class WebhookDispatcher {
     private final long origin;
 
     private PoolQueues poolQueues = new PoolQueues();
-    private EventId position = EventId.NONE;
-    private EventId missedUpTo = EventId.NONE;
-    private EventId missedNoticeSentUpTo = EventId.NONE;
+    private ChangeId position = ChangeId.NONE;
+    private ChangeId missedUpTo = ChangeId.NONE;
+    private ChangeId missedNoticeSentUpTo = ChangeId.NONE;
     private boolean leading;
     private int generation;
     private int inFlight;
@@ -123,9 +123,9 @@ final class WebhookDispatcher {
         noticeFailures = 0;
         noticeDue = 0;
         breaker.reset();
-        position = EventId.NONE;
-        missedUpTo = EventId.NONE;
-        missedNoticeSentUpTo = EventId.NONE;
+        position = ChangeId.NONE;
+        missedUpTo = ChangeId.NONE;
+        missedNoticeSentUpTo = ChangeId.NONE;
         publishProgress();
     }
 
@@ -216,7 +216,7 @@ final class WebhookDispatcher {
     }
 
     private void sendMissedNotice() {
-        EventId upTo = missedUpTo;
+        ChangeId upTo = missedUpTo;
         noticeInFlight = true;
         send(client.missed(upTo), (result, sentAt) -> missedNoticeEnded(upTo, result, sentAt));
     }
@@ -244,7 +244,7 @@ final class WebhookDispatcher {
                 }));
     }
 
-    private void missedNoticeEnded(EventId upTo, DeliveryResult result, long sentAt) {
+    private void missedNoticeEnded(ChangeId upTo, DeliveryResult result, long sentAt) {
         noticeInFlight = false;
         switch (result.verdict()) {
             case DELIVERED, REFUSED -> {
@@ -332,7 +332,7 @@ final class WebhookDispatcher {
 
     private void publishProgress() {
         Optional<QueuedEvent> first = poolQueues.first();
-        EventId next = first.map(queued -> queued.event().id()).orElse(position);
+        ChangeId next = first.map(queued -> queued.event().id()).orElse(position);
         oldest = first.map(QueuedEvent::nanos).orElse(0L);
         status = new WebhookStatus(name, poolQueues.size(), 0, breaker.isFailing());
         progress = new DeliveryProgress(next, missedUpTo, missedNoticeSentUpTo);

@@ -1,7 +1,7 @@
 package dev.coordinator.server.webhook;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
@@ -71,7 +71,7 @@ interface WebhookTransport {
             return new WebhookMessage(id, bodies.event(webhook, id, event));
         }
 
-        WebhookMessage missed(EventId upTo) {
+        WebhookMessage missed(ChangeId upTo) {
             String id = clusterId + "-" + webhook + "-" + upTo + "-missed";
             return new WebhookMessage(id, bodies.missed(webhook, id, upTo));
         }

@@ -2,11 +2,11 @@ package dev.coordinator.server.webhook;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +171,7 @@ public final class Webhooks implements AutoCloseable {
         String event(WebhookName webhook, String deliveryId, Event event);
 
         /** Body of the notice that some events up to this one may not have been delivered. */
-        String missed(WebhookName webhook, String deliveryId, EventId upTo);
+        String missed(WebhookName webhook, String deliveryId, ChangeId upTo);
     }
 
     /**

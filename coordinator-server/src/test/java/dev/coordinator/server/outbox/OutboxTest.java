@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.Collections;
@@ -37,7 +37,7 @@ final class OutboxTest {
         outbox.applied(1, List.of(CHANGE), DeliveryProgressUpdate.NONE);
 
         assertThat(outbox.snapshot()).isEqualTo(OutboxSnapshot.NONE);
-        assertThat(outbox.events(EventId.NONE, 10)).isEmpty();
+        assertThat(outbox.events(ChangeId.NONE, 10)).isEmpty();
     }
 
     @Test
@@ -46,9 +46,9 @@ final class OutboxTest {
         outbox.applied(6, List.of(CHANGE, change("q")), DeliveryProgressUpdate.NONE);
 
         assertThat(outbox.progress(PAGER)).contains(DeliveryProgress.from(5));
-        assertThat(ids(EventId.NONE)).containsExactly(new EventId(6, 0), new EventId(6, 1));
-        assertThat(ids(new EventId(6, 1))).containsExactly(new EventId(6, 1));
-        assertThat(outbox.events(EventId.NONE, 1)).hasSize(1).allMatch(queuedEvent -> queuedEvent.nanos() == 7);
+        assertThat(ids(ChangeId.NONE)).containsExactly(new ChangeId(6, 0), new ChangeId(6, 1));
+        assertThat(ids(new ChangeId(6, 1))).containsExactly(new ChangeId(6, 1));
+        assertThat(outbox.events(ChangeId.NONE, 1)).hasSize(1).allMatch(queuedEvent -> queuedEvent.nanos() == 7);
     }
 
     @Test
@@ -59,10 +59,10 @@ final class OutboxTest {
         outbox.applied(4, List.of(CHANGE), DeliveryProgressUpdate.NONE);
 
         outbox.applied(5, List.of(), named(PAGER, upTo(5)));
-        assertThat(ids(EventId.NONE)).containsExactly(new EventId(3, 0), new EventId(4, 0));
+        assertThat(ids(ChangeId.NONE)).containsExactly(new ChangeId(3, 0), new ChangeId(4, 0));
         outbox.applied(6, List.of(), named(LEDGER, upTo(4)));
 
-        assertThat(ids(EventId.NONE)).containsExactly(new EventId(4, 0));
+        assertThat(ids(ChangeId.NONE)).containsExactly(new ChangeId(4, 0));
     }
 
     @Test
@@ -82,7 +82,7 @@ final class OutboxTest {
         outbox.applied(3, List.of(), new DeliveryProgressUpdate(new TreeMap<>(), new TreeSet<>(List.of(PAGER))));
 
         assertThat(outbox.snapshot()).isEqualTo(OutboxSnapshot.NONE);
-        assertThat(outbox.events(EventId.NONE, 10)).isEmpty();
+        assertThat(outbox.events(ChangeId.NONE, 10)).isEmpty();
     }
 
     @Test
@@ -91,18 +91,18 @@ final class OutboxTest {
         outbox.applied(2, List.of(), named(LEDGER, DeliveryProgress.NONE));
         outbox.applied(3, Collections.nCopies(Outbox.MAX_EVENTS, CHANGE), DeliveryProgressUpdate.NONE);
         outbox.applied(
-                4, List.of(), named(LEDGER, new DeliveryProgress(new EventId(3, 100), EventId.NONE, EventId.NONE)));
+                4, List.of(), named(LEDGER, new DeliveryProgress(new ChangeId(3, 100), ChangeId.NONE, ChangeId.NONE)));
 
         outbox.applied(5, List.of(CHANGE, CHANGE), DeliveryProgressUpdate.NONE);
 
-        EventId lastDropped = new EventId(3, 1);
+        ChangeId lastDropped = new ChangeId(3, 1);
         DeliveryProgress pager = outbox.progress(PAGER).orElseThrow();
-        assertThat(pager).isEqualTo(new DeliveryProgress(lastDropped.next(), lastDropped, EventId.NONE));
+        assertThat(pager).isEqualTo(new DeliveryProgress(lastDropped.next(), lastDropped, ChangeId.NONE));
         assertThat(pager.isMissedNoticePending()).isTrue();
         assertThat(outbox.progress(LEDGER).orElseThrow().isMissedNoticePending())
                 .isFalse();
         assertThat(outbox.snapshot().events()).hasSize(Outbox.MAX_EVENTS);
-        assertThat(ids(EventId.NONE)).first().isEqualTo(lastDropped.next());
+        assertThat(ids(ChangeId.NONE)).first().isEqualTo(lastDropped.next());
     }
 
     @Test
@@ -111,10 +111,12 @@ final class OutboxTest {
         outbox.applied(2, Collections.nCopies(Outbox.MAX_EVENTS + 3, CHANGE), DeliveryProgressUpdate.NONE);
 
         outbox.applied(
-                3, List.of(), named(PAGER, new DeliveryProgress(new EventId(2, 1), EventId.NONE, new EventId(2, 0))));
+                3,
+                List.of(),
+                named(PAGER, new DeliveryProgress(new ChangeId(2, 1), ChangeId.NONE, new ChangeId(2, 0))));
 
         assertThat(outbox.progress(PAGER))
-                .contains(new DeliveryProgress(new EventId(2, 3), new EventId(2, 2), new EventId(2, 0)));
+                .contains(new DeliveryProgress(new ChangeId(2, 3), new ChangeId(2, 2), new ChangeId(2, 0)));
     }
 
     @Test
@@ -139,7 +141,7 @@ final class OutboxTest {
         other.restore(outbox.snapshot());
 
         assertThat(other.snapshot()).isEqualTo(outbox.snapshot());
-        assertThat(other.events(EventId.NONE, 10)).allMatch(queuedEvent -> queuedEvent.nanos() == 9);
+        assertThat(other.events(ChangeId.NONE, 10)).allMatch(queuedEvent -> queuedEvent.nanos() == 9);
     }
 
     @Test
@@ -155,14 +157,14 @@ final class OutboxTest {
         assertThat(calls[0]).isEqualTo(1);
     }
 
-    private List<EventId> ids(EventId from) {
+    private List<ChangeId> ids(ChangeId from) {
         return outbox.events(from, Integer.MAX_VALUE).stream()
                 .map(queuedEvent -> queuedEvent.event().id())
                 .toList();
     }
 
     private static DeliveryProgress upTo(long index) {
-        return new DeliveryProgress(new EventId(index, 0), EventId.NONE, EventId.NONE);
+        return new DeliveryProgress(new ChangeId(index, 0), ChangeId.NONE, ChangeId.NONE);
     }
 
     private static DeliveryProgressUpdate named(WebhookName name, DeliveryProgress deliveryProgress) {

@@ -2,9 +2,9 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
@@ -45,10 +45,11 @@ final class OutboxReplicationTest {
         leader.commandPipeline.proposeDeliveryProgress(named(DeliveryProgress.NONE));
         leader.submit(PipelineFixture.checkIn("p", "a"));
         leader.log.commitAll(leader.replica);
-        List<QueuedEvent> all = leader.outbox.events(EventId.NONE, 100);
-        EventId behind = all.get(all.size() - 1).event().id().next();
+        List<QueuedEvent> all = leader.outbox.events(ChangeId.NONE, 100);
+        ChangeId behind = all.get(all.size() - 1).event().id().next();
 
-        leader.commandPipeline.proposeDeliveryProgress(named(new DeliveryProgress(behind, EventId.NONE, EventId.NONE)));
+        leader.commandPipeline.proposeDeliveryProgress(
+                named(new DeliveryProgress(behind, ChangeId.NONE, ChangeId.NONE)));
         leader.log.commitAll(leader.replica);
         follow();
 

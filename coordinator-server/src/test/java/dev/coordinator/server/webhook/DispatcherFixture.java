@@ -3,6 +3,7 @@ package dev.coordinator.server.webhook;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.lease.Change;
 import dev.coordinator.server.lease.Change.ChangeCause;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
 import dev.coordinator.server.lease.PoolName;
@@ -11,7 +12,6 @@ import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookDispatcher.WakeupTimer;
@@ -204,7 +204,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     }
 
     @Override
-    public String missed(WebhookName webhook, String deliveryId, EventId upTo) {
+    public String missed(WebhookName webhook, String deliveryId, ChangeId upTo) {
         return "missed@" + upTo;
     }
 

@@ -2,10 +2,10 @@ package dev.coordinator.server.webhook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.Outbox;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import java.time.Duration;
 import java.util.Collections;
@@ -52,7 +52,7 @@ final class WebhookDispatcherTest {
         assertThat(dispatcherFixture.open()).containsExactly("ab@2-1");
         dispatcherFixture.respond("ab@2-1", 200);
 
-        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new EventId(2, 3));
+        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new ChangeId(2, 3));
     }
 
     @Test
@@ -86,7 +86,7 @@ final class WebhookDispatcherTest {
         dispatcherFixture.respond("c@2-2", 200);
 
         assertThat(dispatcherFixture.sent).containsExactly("poison@2-0", "b@2-1", "c@2-2", "poison@2-0");
-        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new EventId(2, 0));
+        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new ChangeId(2, 0));
     }
 
     @Test
@@ -137,7 +137,7 @@ final class WebhookDispatcherTest {
 
         assertThat(dispatcherFixture.open()).containsExactly("a@2-1");
         assertThat(dispatcherFixture.metered("dead")).containsExactly("dead REFUSED");
-        assertThat(dispatcherFixture.webhookDispatcher.progress().missedUpTo()).isEqualTo(EventId.NONE);
+        assertThat(dispatcherFixture.webhookDispatcher.progress().missedUpTo()).isEqualTo(ChangeId.NONE);
     }
 
     @Test
@@ -151,7 +151,7 @@ final class WebhookDispatcherTest {
         assertThat(dispatcherFixture.metered("dead")).containsExactly("dead TOO_OLD", "dead TOO_OLD", "dead TOO_OLD");
         assertThat(dispatcherFixture.webhookDispatcher.status().queued()).isZero();
         assertThat(dispatcherFixture.webhookDispatcher.progress())
-                .isEqualTo(new DeliveryProgress(new EventId(2, 3), new EventId(2, 2), EventId.NONE));
+                .isEqualTo(new DeliveryProgress(new ChangeId(2, 3), new ChangeId(2, 2), ChangeId.NONE));
 
         dispatcherFixture.decide("a");
         dispatcherFixture.advance(LONG);
@@ -159,7 +159,7 @@ final class WebhookDispatcherTest {
         dispatcherFixture.respond("missed@2-2", 200);
         assertThat(dispatcherFixture.open()).containsExactly("a@3-0");
         assertThat(dispatcherFixture.webhookDispatcher.progress().missedNoticeSentUpTo())
-                .isEqualTo(new EventId(2, 2));
+                .isEqualTo(new ChangeId(2, 2));
     }
 
     @Test
@@ -223,7 +223,7 @@ final class WebhookDispatcherTest {
         dispatcherFixture.respond("a@2-0", 200);
 
         assertThat(dispatcherFixture.open()).containsExactly("a@2-0");
-        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new EventId(2, 0));
+        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new ChangeId(2, 0));
     }
 
     @Test
@@ -254,7 +254,7 @@ final class WebhookDispatcherTest {
 
         assertThat(new HashSet<>(dispatcherFixture.sent)).hasSize(many.length);
         assertThat(dispatcherFixture.webhookDispatcher.status().queued()).isZero();
-        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new EventId(2, many.length));
+        assertThat(dispatcherFixture.webhookDispatcher.progress().next()).isEqualTo(new ChangeId(2, many.length));
     }
 
     @Test

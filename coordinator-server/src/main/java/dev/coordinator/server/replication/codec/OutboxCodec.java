@@ -6,11 +6,11 @@ import dev.coordinator.journal.v1.ImageHeader;
 import dev.coordinator.journal.v1.Place;
 import dev.coordinator.journal.v1.Undelivered;
 import dev.coordinator.journal.v1.WebhookProgress;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.List;
@@ -65,10 +65,10 @@ final class OutboxCodec {
     private static WebhookProgress encode(WebhookName name, DeliveryProgress deliveryProgress) {
         WebhookProgress.Builder out =
                 WebhookProgress.newBuilder().setName(name.value()).setNext(encode(deliveryProgress.next()));
-        if (!deliveryProgress.missedUpTo().equals(EventId.NONE)) {
+        if (!deliveryProgress.missedUpTo().equals(ChangeId.NONE)) {
             out.setMissed(encode(deliveryProgress.missedUpTo()));
         }
-        if (!deliveryProgress.missedNoticeSentUpTo().equals(EventId.NONE)) {
+        if (!deliveryProgress.missedNoticeSentUpTo().equals(ChangeId.NONE)) {
             out.setTold(encode(deliveryProgress.missedNoticeSentUpTo()));
         }
         return out.build();
@@ -82,11 +82,11 @@ final class OutboxCodec {
         return out;
     }
 
-    private static Place encode(EventId id) {
+    private static Place encode(ChangeId id) {
         return Place.newBuilder().setIndex(id.index()).setOrdinal(id.ordinal()).build();
     }
 
-    private static EventId decode(Place in) {
-        return new EventId(in.getIndex(), in.getOrdinal());
+    private static ChangeId decode(Place in) {
+        return new ChangeId(in.getIndex(), in.getOrdinal());
     }
 }

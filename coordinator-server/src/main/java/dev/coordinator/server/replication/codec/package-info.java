@@ -13,7 +13,7 @@
  * DuplicateId};
  *   <li>{@code Run}: consecutive commands of one kind; {@code Outcome}: {@code CommandResult}; {@code Answer}: {@code
  *       CheckInResult}; {@code Operated}: {@code OperationAccepted}; {@code Refused}: {@code Rejected};
- *   <li>{@code Actor}: {@code Requester}; {@code ImageHeader}: header of a snapshot; {@code Place}: {@code EventId};
+ *   <li>{@code Actor}: {@code Requester}; {@code ImageHeader}: header of a snapshot; {@code Place}: {@code ChangeId};
  *   <li>{@code KeyNews}: {@code KeyUpdate}; {@code OfferedKey}: {@code ProposedKey}.
  * </ul>
  *

@@ -2,6 +2,7 @@ package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.lease.Change;
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
@@ -9,7 +10,6 @@ import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
@@ -63,7 +63,7 @@ final class FixedOutbox {
                 RosterHistory.NONE,
                 new OutboxSnapshot(
                         progress(),
-                        List.of(new Event(new EventId(300, 0), vacated), new Event(new EventId(300, 1), granted))),
+                        List.of(new Event(new ChangeId(300, 0), vacated), new Event(new ChangeId(300, 1), granted))),
                 KeyRing.NONE);
     }
 
@@ -72,7 +72,7 @@ final class FixedOutbox {
         deliveryProgress.put(new WebhookName("new"), DeliveryProgress.NONE);
         deliveryProgress.put(
                 new WebhookName("pager"),
-                new DeliveryProgress(new EventId(300, 1), new EventId(200, 3), new EventId(100, 0)));
+                new DeliveryProgress(new ChangeId(300, 1), new ChangeId(200, 3), new ChangeId(100, 0)));
         return deliveryProgress;
     }
 }

@@ -1,9 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
+import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.Event;
-import dev.coordinator.server.outbox.Outbox.EventId;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.TreeSet;
 record RandomOutboxes(RandomValues any, Random random) {
 
     OutboxSnapshot snapshot() {
-        TreeMap<EventId, Event> events = new TreeMap<>();
+        TreeMap<ChangeId, Event> events = new TreeMap<>();
         any.list(5, () -> new Event(eventId(), any.change(any.pool()))).forEach(event -> events.put(event.id(), event));
         return new OutboxSnapshot(progress(), List.copyOf(events.values()));
     }
@@ -36,7 +36,7 @@ record RandomOutboxes(RandomValues any, Random random) {
         return new WebhookName("w" + random.nextInt(20));
     }
 
-    private EventId eventId() {
-        return random.nextInt(4) == 0 ? EventId.NONE : new EventId(any.positive(), random.nextInt(1_000));
+    private ChangeId eventId() {
+        return random.nextInt(4) == 0 ? ChangeId.NONE : new ChangeId(any.positive(), random.nextInt(1_000));
     }
 }
