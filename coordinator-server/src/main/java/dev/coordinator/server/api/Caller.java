@@ -6,7 +6,6 @@ import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.Authentication;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
 import dev.coordinator.server.lease.Requester;
@@ -28,7 +27,7 @@ import javax.net.ssl.SSLSession;
 final class Caller {
 
     private static final CallOrigin UNKNOWN_ORIGIN =
-            new CallOrigin("an unknown address", false, ClientCertificate.NONE);
+            new CallOrigin("an unknown address", false, PresentedCertificate.NONE);
 
     /** Caller of the current call. */
     static final Context.Key<Caller> KEY =
@@ -113,7 +112,7 @@ final class Caller {
      * @param byHttp whether the HTTP gateway makes this call for a client
      * @param certificate verified by TLS
      */
-    record CallOrigin(String address, boolean byHttp, ClientCertificate certificate) {
+    record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate) {
 
         private static final Attributes.Key<Caller> UNAUTHENTICATED_CALLER = Attributes.Key.create("unknown-caller");
 
@@ -125,7 +124,7 @@ final class Caller {
                 CallOrigin callOrigin = new CallOrigin(
                         RemoteAddress.of(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                         false,
-                        session == null ? ClientCertificate.NONE : certificate(session));
+                        session == null ? PresentedCertificate.NONE : certificate(session));
                 return attributes.toBuilder()
                         .set(UNAUTHENTICATED_CALLER, new Caller(callOrigin, Optional.empty()))
                         .build();
@@ -143,25 +142,24 @@ final class Caller {
          * use the in-process channel.
          */
         static CallOrigin ofHttpRequest(Metadata headers) {
-            PresentedCertificate shown = CallerHeaders.certificate(headers);
             return new CallOrigin(
                     Objects.requireNonNullElse(headers.get(CallerHeaders.PEER), "this process"),
                     true,
-                    new ClientCertificate(shown.names(), shown.expiresAtMillis()));
+                    CallerHeaders.certificate(headers));
         }
 
         /** Returns the client certificate of a TLS session. */
-        static ClientCertificate certificate(SSLSession session) {
+        static PresentedCertificate certificate(SSLSession session) {
             try {
                 return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                        ? new ClientCertificate(
+                        ? new PresentedCertificate(
                                 SubjectAlternativeNames.list(certificate).stream()
                                         .filter(CallOrigin::isPlain)
                                         .toList(),
                                 certificate.getNotAfter().toInstant().toEpochMilli())
-                        : ClientCertificate.NONE;
+                        : PresentedCertificate.NONE;
             } catch (SSLPeerUnverifiedException none) {
-                return ClientCertificate.NONE;
+                return PresentedCertificate.NONE;
             }
         }
 

@@ -9,7 +9,6 @@ import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;
 import dev.coordinator.server.api.Caller.CallOrigin;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.tls.ListenerTls;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -94,8 +93,7 @@ final class HttpServer {
 
             @Override
             public PresentedCertificate certificate(SSLSession session) {
-                ClientCertificate shown = CallOrigin.certificate(session);
-                return new PresentedCertificate(shown.names(), shown.expiresAtMillis());
+                return CallOrigin.certificate(session);
             }
         };
     }

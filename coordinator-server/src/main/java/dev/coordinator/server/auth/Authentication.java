@@ -1,10 +1,10 @@
 package dev.coordinator.server.auth;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.GrantedPermissions;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -81,12 +81,13 @@ public final class Authentication {
      *
      * @param authorization the header of that name, unparsed
      * @param certificate verified by TLS
+     * @param certificate verified by TLS during the handshake; a connection may outlive it
      * @param local whether the caller uses a Unix domain socket
      * @param source the caller's address, without a port; for IPv6 its network, because providers assign one to each
      *     customer
      */
     public record CallerCredentials(
-            Optional<String> authorization, ClientCertificate certificate, boolean local, String source) {
+            Optional<String> authorization, PresentedCertificate certificate, boolean local, String source) {
 
         public CallerCredentials {
             source = RemoteAddress.quotaKey(source);
@@ -96,22 +97,6 @@ public final class Authentication {
         @Override
         public String toString() {
             return "Presented[from " + source + "]";
-        }
-
-        /**
-         * Client certificate that TLS has verified during the handshake.
-         *
-         * @param names its subject alternative names, each with its kind; empty: it has none that rules can match
-         * @param expiresAtMillis when it expires, in milliseconds since 1970; a connection may outlive it
-         */
-        public record ClientCertificate(List<String> names, long expiresAtMillis) {
-
-            /** No certificate. */
-            public static final ClientCertificate NONE = new ClientCertificate(List.of(), Long.MAX_VALUE);
-
-            public ClientCertificate {
-                names = List.copyOf(names);
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.server.dns;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;
@@ -9,7 +10,6 @@ import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult.Authenticated;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
 import dev.coordinator.server.cluster.HostPort;
@@ -182,7 +182,7 @@ public final class DnsServer implements AutoCloseable {
         return access.isEmpty()
                 || (access.get()
                                         .authenticate(new CallerCredentials(
-                                                Optional.empty(), ClientCertificate.NONE, false, client))
+                                                Optional.empty(), PresentedCertificate.NONE, false, client))
                                 instanceof Authenticated anonymous
                         && anonymous.authentication().isPermitted(RequiredPermission.ofPool(Permission.READ, pool)));
     }

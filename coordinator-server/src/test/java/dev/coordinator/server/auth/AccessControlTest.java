@@ -5,9 +5,9 @@ import static dev.coordinator.server.auth.AccessNode.known;
 import static dev.coordinator.server.auth.AccessNode.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.net.RateLimiter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.auth.Permission.RequiredPermission;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +51,7 @@ final class AccessControlTest {
     void certificateIsValidUntilItExpires() throws Exception {
         AccessNode node = new AccessNode(folder, "principals: [{name: ops, certificates: [\"DNS:ops.example\"]}]");
         long end = node.now.plusSeconds(60).toEpochMilli();
-        ClientCertificate certificate = new ClientCertificate(List.of("DNS:ops.example"), end);
+        PresentedCertificate certificate = new PresentedCertificate(List.of("DNS:ops.example"), end);
         Authentication stream = known(node.showing(certificate));
 
         node.advanceSeconds(59);

@@ -2,10 +2,10 @@ package dev.coordinator.server.auth;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.SignatureRateLimiter;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
@@ -54,7 +54,8 @@ public final class AccessFileTarget implements FuzzTarget {
     }
 
     private static void ask(AccessRules accessRules) {
-        CallerCredentials nothing = new CallerCredentials(Optional.empty(), ClientCertificate.NONE, false, "10.0.0.1");
+        CallerCredentials nothing =
+                new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus =
                 new AccessPolicy(accessRules, new SignatureRateLimiter(System::nanoTime)).evaluate(nothing, true);
         require(

@@ -1,11 +1,11 @@
 package dev.coordinator.server.auth;
 
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessControl.AccessMeter;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,19 +76,20 @@ final class AccessNode {
 
     AuthenticationResult showing(String token, String source) {
         return control.authenticate(
-                new CallerCredentials(Optional.of("Bearer " + token), ClientCertificate.NONE, false, source));
+                new CallerCredentials(Optional.of("Bearer " + token), PresentedCertificate.NONE, false, source));
     }
 
     AuthenticationResult showing(List<String> certificateNames) {
-        return showing(new ClientCertificate(certificateNames, Long.MAX_VALUE));
+        return showing(new PresentedCertificate(certificateNames, Long.MAX_VALUE));
     }
 
-    AuthenticationResult showing(ClientCertificate certificate) {
+    AuthenticationResult showing(PresentedCertificate certificate) {
         return control.authenticate(new CallerCredentials(Optional.empty(), certificate, false, "10.0.0.1"));
     }
 
     AuthenticationResult withoutCredentials(boolean local) {
-        return control.authenticate(new CallerCredentials(Optional.empty(), ClientCertificate.NONE, local, "10.0.0.1"));
+        return control.authenticate(
+                new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, local, "10.0.0.1"));
     }
 
     static Authentication known(AuthenticationResult authenticationResult) {

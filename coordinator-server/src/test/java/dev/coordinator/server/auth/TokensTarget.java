@@ -3,10 +3,10 @@ package dev.coordinator.server.auth;
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import com.nimbusds.jose.JOSEException;
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.SignatureRateLimiter;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
-import dev.coordinator.server.auth.Authentication.CallerCredentials.ClientCertificate;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlParser;
@@ -46,7 +46,8 @@ public final class TokensTarget implements FuzzTarget {
     @Override
     public boolean accepts(byte[] input) {
         String header = new String(input, StandardCharsets.ISO_8859_1);
-        CallerCredentials shown = new CallerCredentials(Optional.of(header), ClientCertificate.NONE, false, "10.0.0.1");
+        CallerCredentials shown =
+                new CallerCredentials(Optional.of(header), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus =
                 new AccessPolicy(accessRules, new SignatureRateLimiter(System::nanoTime)).evaluate(shown, true);
         if (credentialStatus.failure().isPresent()) {
