@@ -1,13 +1,13 @@
 package dev.coordinator.server.api;
 
+import static dev.coordinator.server.lease.CommandResult.Rejected.unknownInstance;
+import static dev.coordinator.server.lease.CommandResult.Rejected.unknownPool;
+
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
 import dev.coordinator.server.api.CommandDispatcher.ResponseMapper;
 import dev.coordinator.server.api.FieldViolations.Validated;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.RejectionReason;
-import dev.coordinator.server.lease.CommandResult.Violation;
 import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.lease.PoolName;
@@ -55,7 +55,7 @@ final class QueryExecutor {
                 responder,
                 (logIndex, result) -> result.ifPresentOrElse(
                         found -> responder.buildAndSend(() -> mapper.of(logIndex, found)),
-                        () -> responder.fail(unknownPool(pool))));
+                        () -> responder.fail(ApiErrors.rejected(unknownPool(pool)))));
     }
 
     /** Result of a search for an instance. */
@@ -75,7 +75,8 @@ final class QueryExecutor {
                 (logIndex, found) -> found.instance()
                         .ifPresentOrElse(
                                 view -> responder.buildAndSend(() -> mapper.of(logIndex, view)),
-                                () -> responder.fail(found.isPool() ? unknownInstance(id) : unknownPool(pool))));
+                                () -> responder.fail(ApiErrors.rejected(
+                                        found.isPool() ? unknownInstance("instance_id", id) : unknownPool(pool)))));
     }
 
     /** Runs a query and sends the response. */
@@ -122,17 +123,6 @@ final class QueryExecutor {
 
     Status toError(CommandFailure failure) {
         return errors.toError(failure, ReplicationErrors.RetryAdvice.SAME_REQUEST);
-    }
-
-    private static Status unknownInstance(InstanceId id) {
-        return ApiErrors.rejected(new CommandResult.Rejected(
-                RejectionReason.UNKNOWN_INSTANCE,
-                List.of(new Violation("instance_id", "an instance of the pool", id.value()))));
-    }
-
-    private static Status unknownPool(PoolName pool) {
-        return ApiErrors.rejected(new CommandResult.Rejected(
-                RejectionReason.UNKNOWN_POOL, List.of(new Violation("pool", "an existing pool", pool.value()))));
     }
 
     /** Consistency of a read. */

@@ -72,8 +72,12 @@ public sealed interface CommandResult {
             return of(RejectionReason.STALE_SEQUENCE, "seq", "above " + lastApplied, Long.toString(seq));
         }
 
-        static Rejected unknownPool(PoolName pool) {
+        public static Rejected unknownPool(PoolName pool) {
             return of(RejectionReason.UNKNOWN_POOL, "pool", "an existing pool", pool.value());
+        }
+
+        public static Rejected unknownInstance(String field, InstanceId id) {
+            return of(RejectionReason.UNKNOWN_INSTANCE, field, "an instance of the pool", id.value());
         }
 
         static Rejected limitReached(String field, String limit, int value) {

@@ -26,11 +26,7 @@ final class LeaveProcessor {
         Pool pool = known.get();
         Optional<Instance> remembered = pool.instance(leave.instance());
         if (remembered.isEmpty()) {
-            return CommandResult.Rejected.of(
-                    RejectionReason.UNKNOWN_INSTANCE,
-                    "instance_id",
-                    "an instance of the pool",
-                    leave.instance().value());
+            return CommandResult.Rejected.unknownInstance("instance_id", leave.instance());
         }
         Instance instance = remembered.get();
         if (!leave.incarnation().equals(instance.incarnation())) {

@@ -1,5 +1,7 @@
 package dev.coordinator.server.lease;
 
+import static dev.coordinator.server.lease.CommandResult.Rejected.unknownInstance;
+
 import dev.coordinator.server.lease.Change.ChangeCause;
 import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.lease.Change.Trigger;
@@ -426,11 +428,6 @@ final class OperationProcessor {
                 "to",
                 "an instance that is live, electable, not cordoned and not primary",
                 id.value() + ", which " + why);
-    }
-
-    private static CommandResult unknownInstance(String field, InstanceId id) {
-        return CommandResult.Rejected.of(
-                RejectionReason.UNKNOWN_INSTANCE, field, "an instance of the pool", id.value());
     }
 
     private CommandResult noSuccessor() {
