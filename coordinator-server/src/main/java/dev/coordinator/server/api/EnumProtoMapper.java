@@ -7,6 +7,7 @@ import dev.coordinator.server.lease.Explanation;
 import dev.coordinator.server.lease.LeaseState;
 import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.lease.Role.RoleReason;
+import dev.coordinator.server.lease.StateStatistics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.NodeRole;
@@ -36,6 +37,8 @@ final class EnumProtoMapper {
             byName(Explanation.Obstacle.class, Obstacle.class, "OBSTACLE_");
     private static final Map<LogStatus.RaftRole, NodeRole> NODE_ROLES =
             byName(LogStatus.RaftRole.class, NodeRole.class, "NODE_ROLE_");
+    private static final Map<StateStatistics.PoolState, PoolState> POOL_STATES =
+            byName(StateStatistics.PoolState.class, PoolState.class, "POOL_STATE_");
 
     private EnumProtoMapper() {}
 
@@ -81,27 +84,6 @@ final class EnumProtoMapper {
     }
 
     static PoolState state(LeaseState leaseState) {
-        if (leaseState instanceof LeaseState.Bootstrapping) {
-            return PoolState.POOL_STATE_BOOTSTRAPPING;
-        }
-        if (leaseState instanceof LeaseState.Vacant) {
-            return PoolState.POOL_STATE_VACANT;
-        }
-        if (leaseState instanceof LeaseState.Designated) {
-            return PoolState.POOL_STATE_DESIGNATED;
-        }
-        if (leaseState instanceof LeaseState.Held) {
-            return PoolState.POOL_STATE_HELD;
-        }
-        if (leaseState instanceof LeaseState.Quiet) {
-            return PoolState.POOL_STATE_QUIET;
-        }
-        if (leaseState instanceof LeaseState.Deleted) {
-            return PoolState.POOL_STATE_DELETED;
-        }
-        if (leaseState instanceof LeaseState.Draining) {
-            return PoolState.POOL_STATE_DRAINING;
-        }
-        throw new IllegalStateException("no state of the API for " + leaseState);
+        return find(POOL_STATES, StateStatistics.state(leaseState));
     }
 }

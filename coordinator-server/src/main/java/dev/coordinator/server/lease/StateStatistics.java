@@ -113,7 +113,8 @@ public final class StateStatistics {
         }
     }
 
-    private static PoolState state(LeaseState leaseState) {
+    /** Returns the kind of a lease state. */
+    public static PoolState state(LeaseState leaseState) {
         if (leaseState instanceof LeaseState.Held) {
             return PoolState.HELD;
         }
