@@ -328,12 +328,7 @@ public final class ApiServer {
      * @param handshakeFailures run after each failed TLS handshake
      */
     public record ApiSecurity(
-            Optional<AccessControl> access, Audit audit, LimitMeter limits, Runnable handshakeFailures) {
-
-        /** No access control. */
-        public static final ApiSecurity UNRESTRICTED =
-                new ApiSecurity(Optional.empty(), Audit.NONE, LimitMeter.NONE, () -> {});
-    }
+            Optional<AccessControl> access, Audit audit, LimitMeter limits, Runnable handshakeFailures) {}
 
     /** Check-in over gRPC that makes a node load its classes before the first client calls. */
     public static final class WarmupCall {

@@ -44,7 +44,6 @@ final class TokenIssuer {
     private static final int MAX_CLAIMS = 64;
     private static final int MAX_CHARACTERS = 256;
 
-    private final String issuer;
     private final IssuerKeys keys;
     private final NameTemplate name;
     private final Duration skew;
@@ -53,7 +52,6 @@ final class TokenIssuer {
     /** @param name template for the principal's name, which refers to claims of the token */
     TokenIssuer(
             String issuer, String audience, IssuerKeys keys, NameTemplate name, Duration skew, InstantSource clock) {
-        this.issuer = issuer;
         this.keys = keys;
         this.name = name;
         this.skew = skew;
@@ -66,10 +64,6 @@ final class TokenIssuer {
                     }
                 };
         claims.setMaxClockSkew((int) skew.toSeconds());
-    }
-
-    String issuer() {
-        return issuer;
     }
 
     /** Principal of a valid token, and when the token expires. */

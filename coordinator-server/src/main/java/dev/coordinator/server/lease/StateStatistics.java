@@ -51,10 +51,6 @@ public final class StateStatistics {
     private int all;
     private int withoutSuccessor;
 
-    public StateStatistics() {
-        this(0);
-    }
-
     /** Also keeps separate figures of the first {@code max} pools. */
     public StateStatistics(int max) {
         this.max = max;

@@ -11,7 +11,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
@@ -141,7 +140,7 @@ final class ApiServerTest {
 
         assertThatThrownBy(() -> ApiServer.start(
                         taken,
-                        ApiSecurity.UNRESTRICTED,
+                        TestNode.UNRESTRICTED,
                         new StateAccess(node.log, node.log, node.log::status, node.signing.signing()),
                         node.nodes.nodes(node.log),
                         ChangePublisher.open(taken),

@@ -11,6 +11,7 @@ import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
@@ -38,6 +39,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** API of one node on a free port of this machine, with a log that decides at once. */
 final class TestNode implements AutoCloseable {
+
+    /** No access control. */
+    static final ApiSecurity UNRESTRICTED = new ApiSecurity(Optional.empty(), Audit.NONE, LimitMeter.NONE, () -> {});
 
     static final ApiLimits LIMITS = new ApiLimits(65_536, 100, 100, 3, 3, 2, 16, 0);
 
@@ -112,7 +116,7 @@ final class TestNode implements AutoCloseable {
 
     /** Also listens on Unix domain sockets. */
     static TestNode with(UnixListenAddress grpc, UnixListenAddress http) throws IOException {
-        return with(grpc, http, ApiSecurity.UNRESTRICTED);
+        return with(grpc, http, UNRESTRICTED);
     }
 
     static TestNode with(UnixListenAddress grpc, UnixListenAddress http, ApiSecurity apiSecurity) throws IOException {
@@ -158,7 +162,7 @@ final class TestNode implements AutoCloseable {
     }
 
     static TestNode withTls(ListenerTls tls) throws IOException {
-        return withTls(tls, ApiSecurity.UNRESTRICTED);
+        return withTls(tls, UNRESTRICTED);
     }
 
     static TestNode withTls(ListenerTls tls, ApiSecurity apiSecurity) throws IOException {

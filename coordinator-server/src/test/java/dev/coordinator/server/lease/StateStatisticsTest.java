@@ -78,7 +78,7 @@ final class StateStatisticsTest {
         a.checksIn().isPrimary(1);
         Recovery.RecoveryResult outcome =
                 new Recovery(1_800_000_000_000L, 0, false, PoolScenario.OPERATOR).recover(machine.snapshot());
-        StateStatistics recovered = new StateStatistics();
+        StateStatistics recovered = new StateStatistics(0);
         LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot())
                 .addStatistics(Optional.empty(), 10, recovered);
         assertThat(recovered.pools()).containsEntry(StateStatistics.PoolState.QUIET, 1);
@@ -100,7 +100,7 @@ final class StateStatisticsTest {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
             scenario.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
-        StateStatistics two = new StateStatistics();
+        StateStatistics two = new StateStatistics(0);
 
         assertThat(machine.addStatistics(Optional.empty(), 2, two)).contains(new PoolName("pool-1"));
 
@@ -152,7 +152,7 @@ final class StateStatisticsTest {
     }
 
     private StateStatistics taken(int page) {
-        StateStatistics stateStatistics = new StateStatistics();
+        StateStatistics stateStatistics = new StateStatistics(0);
         Optional<PoolName> last = machine.addStatistics(Optional.empty(), page, stateStatistics);
         for (int pages = 0; last.isPresent() && pages < 100; pages++) {
             last = machine.addStatistics(last, page, stateStatistics);

@@ -127,7 +127,7 @@ final class MetricsRegistryTest {
     @Test
     void stateAndLogPositionAreReadAtScrapeTime() {
         metricsRegistry.registerGauges(() -> new LogPosition(true, true, 7, 30, 29, 28), () -> STATUS);
-        metricsRegistry.state().update(new StateStatistics(), new ClusterTime(12_500));
+        metricsRegistry.state().update(new StateStatistics(0), new ClusterTime(12_500));
 
         assertThat(page())
                 .contains("coordinator_pools{state=\"held\"} 0.0")

@@ -92,7 +92,7 @@ final class DelayedRenewalsTest {
 
         PeerMessage sent = PeerMessageCodec.decode(follower.peers.sent.getLast().request);
 
-        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true));
+        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true, false));
     }
 
     private static RecordingCommandCallback submitDelayed(PipelineFixture pipelineFixture) {

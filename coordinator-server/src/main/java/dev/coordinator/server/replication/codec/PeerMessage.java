@@ -16,11 +16,7 @@ public sealed interface PeerMessage {
      * @param acceptsParts whether the response may be an {@link ForwardResponse.Part} even if it would fit in one message;
      *     older nodes reject the message then
      */
-    record Forward(List<Command> commands, boolean urgent, boolean acceptsParts) implements PeerMessage {
-        public Forward(List<Command> commands, boolean urgent) {
-            this(commands, urgent, false);
-        }
-    }
+    record Forward(List<Command> commands, boolean urgent, boolean acceptsParts) implements PeerMessage {}
 
     /**
      * Requests the next {@link ForwardResponse.Part} of a response. Has a response.
