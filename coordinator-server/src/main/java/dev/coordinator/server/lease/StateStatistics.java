@@ -51,10 +51,6 @@ public final class StateStatistics {
     private int all;
     private int withoutSuccessor;
 
-    public StateStatistics() {
-        this(0);
-    }
-
     /** Also keeps separate figures of the first {@code max} pools. */
     public StateStatistics(int max) {
         this.max = max;
@@ -113,7 +109,8 @@ public final class StateStatistics {
         }
     }
 
-    private static PoolState state(LeaseState leaseState) {
+    /** Returns the kind of a lease state. */
+    public static PoolState state(LeaseState leaseState) {
         if (leaseState instanceof LeaseState.Held) {
             return PoolState.HELD;
         }

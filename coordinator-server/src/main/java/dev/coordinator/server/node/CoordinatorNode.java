@@ -19,7 +19,6 @@ import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
-import dev.coordinator.server.metrics.MetricsRegistry.DnsMetrics;
 import dev.coordinator.server.node.LocalNodeStatus.NodeStatusCollector;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.outbox.Outbox;
@@ -126,11 +125,7 @@ final class CoordinatorNode implements AutoCloseable {
             WebhookFactory.open(configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads);
             StartupChecks.requireFreeAddresses(configuration);
             RaftNode log = RaftNode.start(
-                    ConfigurationMapper.raft(configuration).withTls(tls.raft()),
-                    rosterHolder,
-                    replica,
-                    nodeMetrics,
-                    failStop);
+                    ConfigurationMapper.raft(configuration, tls.raft()), rosterHolder, replica, nodeMetrics, failStop);
             LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
                 commandPipeline.connect(
@@ -161,7 +156,7 @@ final class CoordinatorNode implements AutoCloseable {
                         membershipReconciler::progress,
                         self,
                         peerStatusTracker);
-                startDns(apiSecurity, reads, rosterHolder, metricsRegistry.dns());
+                startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
                         apiSecurity,
@@ -191,7 +186,7 @@ final class CoordinatorNode implements AutoCloseable {
         }
 
         private void startDns(
-                ApiSecurity apiSecurity, ReplicaReader reads, RosterHolder rosterHolder, DnsMetrics metrics)
+                ApiSecurity apiSecurity, ReplicaReader reads, RosterHolder rosterHolder, MetricsRegistry metrics)
                 throws IOException {
             Optional<HostPort> listen = configuration.dns().listen();
             if (listen.isPresent()) {
@@ -203,7 +198,7 @@ final class CoordinatorNode implements AutoCloseable {
                         () -> rosterHolder.current().members().values().stream()
                                 .map(node -> node.api().host())
                                 .toList(),
-                        metrics::recordQuery,
+                        metrics::recordDnsQuery,
                         apiSecurity.limits());
                 threads.onClose(dns::close);
             }
@@ -253,7 +248,7 @@ final class CoordinatorNode implements AutoCloseable {
                     publicKeys,
                     commandPipeline::estimatedTime,
                     commandPipeline::publishKey);
-            TokenSigner signer = new TokenSigner(configuration.cluster().id(), keys, metrics.signing()::recordRequest);
+            TokenSigner signer = new TokenSigner(configuration.cluster().id(), keys, metrics::recordTokenRequest);
             threads.onClose(signer::close);
             threads.everySecond(keys::tick);
             return new SigningContext(
