@@ -80,7 +80,6 @@ public final class Authentication {
      * Credentials that a caller has sent.
      *
      * @param authorization the header of that name, unparsed
-     * @param certificate verified by TLS
      * @param certificate verified by TLS during the handshake; a connection may outlive it
      * @param local whether the caller uses a Unix domain socket
      * @param source the caller's address, without a port; for IPv6 its network, because providers assign one to each
