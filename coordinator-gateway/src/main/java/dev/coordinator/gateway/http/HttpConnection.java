@@ -46,7 +46,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final RequestDispatcher requestDispatcher;
     private final Timeouts timeouts;
     private final RequestTimeoutHandler requestTimeout;
-    private final RequestQueue requestQueue;
+    private final PausableRequestDecoder decoder;
     private final Channel channel;
     private final MemoryQuota.Share memory;
     /** Request whose response isn't sent yet. */
@@ -62,13 +62,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             RequestDispatcher requestDispatcher,
             Timeouts timeouts,
             RequestTimeoutHandler requestTimeout,
-            RequestQueue requestQueue,
+            PausableRequestDecoder decoder,
             Channel channel,
             MemoryQuota.Share memory) {
         this.requestDispatcher = requestDispatcher;
         this.timeouts = timeouts;
         this.requestTimeout = requestTimeout;
-        this.requestQueue = requestQueue;
+        this.decoder = decoder;
         this.channel = channel;
         this.memory = memory;
     }
@@ -99,7 +99,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         requestTimeout.stop();
-        requestQueue.pause();
+        decoder.pause();
         try {
             StrictRequestDecoder.requireValid(request);
         } catch (RequestRejectedException e) {
@@ -114,18 +114,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         requestDispatcher.dispatch(request, httpExchange, client());
     }
 
-    /**
-     * Reads on while a request is served, because that detects a client that disconnects. Stops when a part of the next
-     * request arrives.
-     */
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (requestQueue.isPaused() && !closing && requestTimeout.isReceiving()) {
-            channel.config().setAutoRead(false);
-        }
-        ctx.fireChannelReadComplete();
-    }
-
     /** Returns the client. The TLS handshake is complete when a request arrives. */
     private Client client() {
         Client known = client;
@@ -138,7 +126,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (requestQueue.isPaused()) {
+        if (decoder.isPaused()) {
             // The next request has time until this one is answered.
             return;
         }
@@ -200,8 +188,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             if (!sent.isSuccess() || !stays || draining) {
                 close();
             } else {
+                readNext();
+            }
+        });
+    }
+
+    private void readNext() {
+        if (!decoder.hasWaitingBytes()) {
+            decoder.resume();
+            channel.config().setAutoRead(true);
+            return;
+        }
+        // Not called directly, because many short requests would overflow the stack.
+        channel.eventLoop().execute(() -> {
+            if (channel.isActive()) {
+                decoder.resume();
                 requestTimeout.restart();
-                requestQueue.resume();
+                if (!decoder.hasWaitingBytes()) {
+                    channel.config().setAutoRead(true);
+                }
             }
         });
     }
@@ -219,7 +224,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         closing = true;
-        requestQueue.pause();
         // Closing a connection with unread data resets it, and the client may lose the response.
         channel.pipeline().replace(StrictRequestDecoder.class, "discard", new SimpleChannelInboundHandler<ByteBuf>() {
             @Override

@@ -6,6 +6,7 @@ import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
 import dev.coordinator.gateway.net.EventLoops;
 import dev.coordinator.gateway.net.ListenerLimits;
+import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
 import dev.coordinator.gateway.net.MemoryQuota;
 import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.gateway.net.UnixSocketFile;
@@ -154,18 +155,17 @@ public final class HttpGateway {
             Timeouts timeouts,
             MemoryQuota.Share memory) {
         RequestTimeoutHandler requestTimeout = new RequestTimeoutHandler(timeouts.request());
-        RequestQueue requestQueue = new RequestQueue(channel);
+        StrictRequestDecoder decoder =
+                new StrictRequestDecoder(memory, () -> requestDispatcher.limitReached(LimitKind.HELD_BYTES));
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, timeouts.idle().toMillis(), TimeUnit.MILLISECONDS))
                 .addLast(new WriteTimeoutHandler(timeouts.response().toMillis(), TimeUnit.MILLISECONDS))
                 .addLast(requestTimeout)
-                .addLast(new StrictRequestDecoder())
+                .addLast(decoder)
                 .addLast(new HttpResponseEncoder())
-                .addLast(requestQueue)
                 .addLast(new ResponseCompressor())
                 .addLast(new RequestAggregator(maxBodyBytes, requestDispatcher, memory))
-                .addLast(
-                        new HttpConnection(requestDispatcher, timeouts, requestTimeout, requestQueue, channel, memory));
+                .addLast(new HttpConnection(requestDispatcher, timeouts, requestTimeout, decoder, channel, memory));
     }
 
     /** @param tlsFrontend adds its handlers to each new connection first */

@@ -1,10 +1,12 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +32,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         context = ctx;
         isReceiving = true;
         ctx.fireChannelRead(message);
-        startTimer();
-    }
-
-    private void startTimer() {
-        ChannelHandlerContext ctx = context;
-        if (isReceiving && timer == null && ctx != null) {
+        if (isReceiving && timer == null) {
             timer = ctx.executor().schedule(() -> timedOut(ctx), max.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
@@ -58,20 +55,16 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** The request is complete. */
     void stop() {
         isReceiving = false;
-        cancelTimer();
-    }
-
-    /** Gives an incomplete request all of its time again: it was not read while the previous one was served. */
-    void restart() {
-        cancelTimer();
-        startTimer();
-    }
-
-    private void cancelTimer() {
         if (timer != null) {
             timer.cancel(false);
             timer = null;
         }
+    }
+
+    /** Lets the decoder continue with bytes that waited for an earlier response. Their request has all of its time. */
+    void restart() {
+        stop();
+        channelRead(Objects.requireNonNull(context), Unpooled.EMPTY_BUFFER);
     }
 
     @Override

@@ -2,11 +2,11 @@ package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
 import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
+import dev.coordinator.gateway.net.MemoryQuota;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMessage;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -17,17 +17,20 @@ import java.util.List;
  * Decoder that rejects requests whose end two servers could interpret differently (request smuggling). The library
  * would ignore one of two contradicting lengths, and accept unknown transfer codings.
  */
-final class StrictRequestDecoder extends HttpRequestDecoder {
+final class StrictRequestDecoder extends PausableRequestDecoder {
 
     private static final int MAX_LINE_BYTES = 8 * 1024;
     private static final int MAX_HEADER_BYTES = 16 * 1024;
 
-    StrictRequestDecoder() {
-        super(new HttpDecoderConfig()
-                .setMaxInitialLineLength(MAX_LINE_BYTES)
-                .setMaxHeaderSize(MAX_HEADER_BYTES)
-                .setAllowDuplicateContentLengths(false)
-                .setStrictLineParsing(true));
+    StrictRequestDecoder(MemoryQuota.Share memory, Runnable onOverMemory) {
+        super(
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(MAX_LINE_BYTES)
+                        .setMaxHeaderSize(MAX_HEADER_BYTES)
+                        .setAllowDuplicateContentLengths(false)
+                        .setStrictLineParsing(true),
+                memory,
+                onOverMemory);
     }
 
     /** Checks the headers. Called before the body is read. */

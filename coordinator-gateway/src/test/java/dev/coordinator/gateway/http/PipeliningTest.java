@@ -9,6 +9,8 @@ import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
 import dev.coordinator.gateway.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,14 +20,18 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that arrive while an earlier one waits for its response. A client matches responses by their order only. */
 final class PipeliningTest {
 
     private static final int MAX_BODY_BYTES = 20_000;
+    private static final int UNCOUNTED_BYTES = 16 * 1024;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d+)");
 
     private final EmbeddedChannel connection = new EmbeddedChannel();
@@ -57,12 +63,58 @@ final class PipeliningTest {
     }
 
     @Test
-    void bodyAboveTheMemoryLimitIsRejectedInItsTurn() {
+    void bodyAboveTheMemoryLimitIsRejectedAfterTheEarlierResponse() {
         open(1);
-        send(request("a", "", 0) + request("b", "", MAX_BODY_BYTES) + request("c", "", 0));
+        String large = request("b", "", MAX_BODY_BYTES);
+        send(request("a", "", 0) + large.substring(0, 1_000));
+        assertThat(answerAll()).containsExactly(200);
+        send(large.substring(1_000) + request("c", "", 0));
 
-        assertThat(answerAll()).containsExactly(200, 503);
+        assertThat(answerAll()).containsExactly(503);
         assertThat(executed).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /b HTTP/1.1\r\nHost: localhost\r\n\r\n", "1\r\nx\r\n"})
+    void waitingBytesCountAsMemoryAndNoMoreAreRead(String part) {
+        MemoryQuota memory = open(Long.MAX_VALUE);
+        String waiting =
+                "GET /b HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n" + part.repeat(10_000);
+        AtomicInteger reads = new AtomicInteger();
+        send(request("a", "", 0));
+        connection.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void read(ChannelHandlerContext ctx) {
+                reads.incrementAndGet();
+            }
+        });
+
+        send(waiting);
+        assertThat(memory.reservedBytes()).isEqualTo(waiting.length() - UNCOUNTED_BYTES);
+        assertThat(reads).hasValue(0);
+
+        connection.close().syncUninterruptibly();
+        assertThat(memory.reservedBytes()).isZero();
+    }
+
+    @Test
+    void waitingBytesAboveTheMemoryLimitCloseTheConnection() {
+        MemoryQuota memory = open(1);
+        send(request("a", "", 0) + request("b", "", 0).repeat(1_000));
+
+        assertThat(connection.isOpen()).isFalse();
+        assertThat(executed).containsExactly("a");
+        assertThat(memory.reservedBytes()).isZero();
+    }
+
+    @Test
+    void requestThatBeginsWithTheEndOfTheEarlierOneHasATimeLimit() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0) + "GET /b HT");
+        assertThat(answerAll()).containsExactly(200);
+
+        pass(Timeouts.DEFAULT.request());
+        assertThat(answerAll()).containsExactly(408);
     }
 
     @Test
@@ -121,7 +173,20 @@ final class PipeliningTest {
         assertThat(answerAll()).containsExactly(408);
     }
 
-    private void open(long memoryBytes) {
+    @Test
+    void emptyLineAfterABodyBeginsNoRequest() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 10) + "\r\n");
+        assertThat(connection.config().isAutoRead()).isTrue();
+        assertThat(answerAll()).containsExactly(200);
+
+        pass(Timeouts.DEFAULT.request());
+        send(request("b", "", 0));
+        assertThat(answerAll()).containsExactly(200);
+    }
+
+    private MemoryQuota open(long memoryBytes) {
+        MemoryQuota memory = new MemoryQuota(memoryBytes);
         Router router = new Router(List.of(route("a"), route("b"), route("c")));
         connection.freezeTime();
         HttpGateway.assemble(
@@ -129,8 +194,9 @@ final class PipeliningTest {
                 new RequestDispatcher(router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
                 MAX_BODY_BYTES,
                 Timeouts.DEFAULT,
-                new MemoryQuota(memoryBytes).forConnection(""));
+                memory.forConnection(""));
         connection.pipeline().fireChannelActive();
+        return memory;
     }
 
     private Route route(String name) {

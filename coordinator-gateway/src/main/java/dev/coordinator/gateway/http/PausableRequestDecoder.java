@@ -1,0 +1,95 @@
+package dev.coordinator.gateway.http;
+
+import dev.coordinator.gateway.net.MemoryQuota;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import java.util.List;
+
+/**
+ * Decoder that pauses while a request waits for its response. So no later request is executed or rejected before its
+ * turn. Waiting requests stay bytes, because decoded they would need a hundred times the memory.
+ *
+ * <p>The connection is read during a pause, which detects a client that disconnects. Reading stops when a part of the
+ * next request arrives.
+ */
+class PausableRequestDecoder extends HttpRequestDecoder {
+
+    private static final ByteBuf EMPTY_LINE = Unpooled.wrappedBuffer(new byte[] {'\r', '\n'});
+
+    private final MemoryQuota.Share memory;
+    private final Runnable onOverMemory;
+    private int reservedBytes;
+    private boolean isPaused;
+
+    /** @param onOverMemory called before the connection is closed because its waiting bytes exceed the quota */
+    PausableRequestDecoder(HttpDecoderConfig config, MemoryQuota.Share memory, Runnable onOverMemory) {
+        super(config);
+        this.memory = memory;
+        this.onOverMemory = onOverMemory;
+    }
+
+    void pause() {
+        isPaused = true;
+    }
+
+    /** Waiting bytes are decoded with the next input, which may be empty. */
+    void resume() {
+        isPaused = false;
+        releaseMemory();
+    }
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Whether a part of the next request waits. An empty line is none: some clients send it after a body. */
+    boolean hasWaitingBytes() {
+        return isPaused && actualReadableBytes() > 0 && !internalBuffer().equals(EMPTY_LINE);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf buffer, List<Object> out) throws Exception {
+        if (!isPaused) {
+            super.decode(ctx, buffer, out);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        super.channelRead(ctx, message);
+        if (hasWaitingBytes()) {
+            ctx.channel().config().setAutoRead(false);
+            if (memory.tryReserve(actualReadableBytes() - reservedBytes)) {
+                reservedBytes = actualReadableBytes();
+            } else {
+                onOverMemory.run();
+                ChannelFuture unused = ctx.close();
+            }
+        }
+    }
+
+    /** The library would read on until it has decoded something. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (isPaused) {
+            ctx.fireChannelReadComplete();
+        } else {
+            super.channelReadComplete(ctx);
+        }
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) throws Exception {
+        releaseMemory();
+        super.handlerRemoved0(ctx);
+    }
+
+    private void releaseMemory() {
+        memory.release(reservedBytes);
+        reservedBytes = 0;
+    }
+}
