@@ -32,6 +32,7 @@ final class HostChecks {
             case "quorum" -> finding.getSeverity() == Severity.SEVERITY_PROBLEM;
             case "reachability" ->
                 data.respondingNodes().noneMatch(status -> status.getNodeId().equals(finding.getNodeId()));
+            case "lag" -> NodeChecks.lag(data).anyMatch(own -> own.subject().equals(finding.getNodeId()));
             default -> false;
         };
     }

@@ -110,6 +110,16 @@ class DoctorChecksTest {
                 "warning quorum cluster", "warning versions cluster", "warning reachability n2", "warning change n3");
     }
 
+    @Test
+    void aFollowerThatIsBehindIsReportedOnce() {
+        later = nodes(
+                status("n1").addFindings(finding("lag", "n2").setText("is 12000 log entries behind")),
+                status("n2").setAppliedIndex(99).addFindings(finding("lag", "n2")),
+                status("n3"));
+
+        assertFindings("warning lag n2");
+    }
+
     /** The status may be 10 s old, and the limit is 5 s. */
     @Test
     void anOldStatusExplainsOnlyAClockThatIsBehind() {
