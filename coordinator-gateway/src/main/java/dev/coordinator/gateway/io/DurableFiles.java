@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  */
 public final class DurableFiles {
 
+    private static final String OWNER_ONLY = "rw-------";
     private static final String CHECKSUM = "crc32c=";
 
     private DurableFiles() {}
@@ -34,12 +35,15 @@ public final class DurableFiles {
     /**
      * As above, for a file with secrets or for other users. Until it is complete, only its owner can read it.
      *
-     * @param permissions for example {@code rw-------}; the umask has no effect
+     * @param permissions for example {@code rw-r-----}; the umask has no effect on those of other users
      */
     public static void writeAtomically(Path file, byte[] content, String permissions) throws IOException {
         Path unfinished = writeBeside(
-                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
+                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+        // Only if necessary, because some file systems refuse it.
+        if (!permissions.equals(OWNER_ONLY)) {
+            Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
+        }
         replace(file, unfinished);
     }
 
