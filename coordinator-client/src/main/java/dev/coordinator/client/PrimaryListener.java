@@ -30,7 +30,7 @@ public interface PrimaryListener {
 
     /**
      * Called when another run of this instance has replaced this one, or an operator has evicted it. This membership
-     * has ended for good. A restarted process joins as a new run.
+     * has ended permanently. A restarted process joins as a new run.
      */
     default void onSuperseded(Successor successor) {}
 }

@@ -52,7 +52,7 @@ public abstract class ClusterOperation extends CliCommand {
                         .build()));
     }
 
-    /** Tells the operator what to do after a node was removed for good. */
+    /** Tells the operator what to do after a node was removed permanently. */
     final void printCleanupHint() {
         context.printNotice("Now stop the removed node's process and delete its data.");
     }

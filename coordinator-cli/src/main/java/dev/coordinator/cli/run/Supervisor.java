@@ -117,7 +117,7 @@ final class Supervisor implements PrimaryListener {
     }
 
     /**
-     * Runs until a signal ends the run, the program has ended for good, or another run has replaced this one.
+     * Runs until a signal ends the run, the program has ended permanently, or another run has replaced this one.
      *
      * @param onIdle called periodically while there is nothing to run
      * @return the exit status

@@ -56,7 +56,7 @@ public sealed interface Operation {
     record Uncordon(InstanceId instance) implements Operation {}
 
     /**
-     * Ends the current incarnation of an instance for good. If it holds the lease, it is asked to stop and its lease is
+     * Ends the current incarnation of an instance permanently. If it holds the lease, it is asked to stop and its lease is
      * not renewed; the next primary gets the lease when it has stopped or the lease has ended.
      *
      * @param incarnation requires that this is the current incarnation; empty: no condition

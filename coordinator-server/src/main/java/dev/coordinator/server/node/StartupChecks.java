@@ -67,9 +67,8 @@ final class StartupChecks {
         try {
             requireAllFree(configuration);
         } catch (IOException taken) {
-            // A second process of this node is refused for its data directory, with the status that says that a retry
-            // doesn't
-            // help.
+            // A second process of this node is refused for its data directory. That exit status says
+            // that a retry doesn't help.
             DataDirectory.open(
                             configuration.node().dataDir(),
                             configuration.cluster().id(),
