@@ -22,8 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,9 +94,7 @@ final class NoisyTenantIT {
      * instances may have to retry.
      */
     private Membership standbyOfKilledPrimary(Coordinator client) {
-        await().atMost(PATIENCE)
-                .ignoreExceptionsMatching(
-                        refused -> Status.fromThrowable(refused).getCode() == Code.RESOURCE_EXHAUSTED)
+        retryingOverload()
                 .untilAsserted(() -> LeaseServiceGrpc.newBlockingStub(cluster.channel(0))
                         .withDeadlineAfter(20, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.newBuilder()
@@ -104,11 +104,23 @@ final class NoisyTenantIT {
         return client.join(Member.of("orders", "successor"), new Loss());
     }
 
+    private static ConditionFactory retryingOverload() {
+        return await().atMost(PATIENCE)
+                .ignoreExceptionsMatching(
+                        refused -> Status.fromThrowable(refused).getCode() == Code.RESOURCE_EXHAUSTED);
+    }
+
+    /** Reads are rejected first, also while the last check-ins of a flood are queued. */
     private Change lastGrant(String pool) {
-        List<Change> changes = PoolServiceGrpc.newBlockingStub(cluster.channel(0))
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .getHistory(GetHistoryRequest.newBuilder().setPool(pool).build())
-                .getChangesList();
+        List<Change> changes = retryingOverload()
+                .until(
+                        () -> PoolServiceGrpc.newBlockingStub(cluster.channel(0))
+                                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                                .getHistory(GetHistoryRequest.newBuilder()
+                                        .setPool(pool)
+                                        .build())
+                                .getChangesList(),
+                        Objects::nonNull);
         assertThat(changes).extracting(Change::getCause).contains(ChangeCause.CHANGE_CAUSE_EXPIRED);
         return changes.stream()
                 .filter(change -> change.getKind() == ChangeKind.CHANGE_KIND_GRANTED)
