@@ -9,6 +9,7 @@ import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -117,10 +118,25 @@ final class NodeChecks {
                                             + quorum.voters() + " voters follow " + quorum.leader(),
                                     "repair the nodes listed here before any maintenance"));
         }
-        return Stream.of(Finding.ok(
-                Finding.CLUSTER,
-                quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
-                        + Formats.count(spare, "more lost node")));
+        // A node follows the leader even if its responses are lost. Only the leader sees that, but a new leader
+        // reports the same until the first responses arrive.
+        return Stream.of(quorumProblem(data.earlier())
+                .flatMap(confirmed -> quorumProblem(data.later()))
+                .orElseGet(() -> Finding.ok(
+                        Finding.CLUSTER,
+                        quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
+                                + Formats.count(spare, "more lost node"))));
+    }
+
+    /** The problem that the leader reports about its quorum. */
+    private static Optional<Finding> quorumProblem(List<NodeView> nodes) {
+        return nodes.stream()
+                .flatMap(NodeView::findings)
+                .filter(finding -> finding.getCheck().equals("quorum")
+                        && finding.getNodeId().isEmpty())
+                .map(finding -> Finding.of(Finding.CLUSTER, finding))
+                .filter(finding -> finding.severity() == Finding.Severity.PROBLEM)
+                .findFirst();
     }
 
     private static String quorumRemedy(InspectionData data) {

@@ -110,6 +110,24 @@ class DoctorChecksTest {
                 "warning quorum cluster", "warning versions cluster", "warning reachability n2", "warning change n3");
     }
 
+    /** A partition in one direction: n3 receives from the leader, and its responses are lost. */
+    @Test
+    void aQuorumWithoutReserveIsAProblemEvenIfOnlyTheLeaderSeesIt() {
+        later = nodes(
+                status("n1")
+                        .addFindings(problem("quorum", "").setText("one more lost node means no quorum"))
+                        .addFindings(finding("reachability", "n3").setText("does not respond to the leader")),
+                status("n2"),
+                status("n3"));
+        assertFindings("warning reachability n3");
+
+        earlier = later;
+        assertFindings("problem quorum cluster", "warning reachability n3");
+        assertThat(report().entries())
+                .filteredOn(entry -> entry.check().equals("quorum"))
+                .hasSize(1);
+    }
+
     @Test
     void aFollowerThatIsBehindIsReportedOnce() {
         later = nodes(
