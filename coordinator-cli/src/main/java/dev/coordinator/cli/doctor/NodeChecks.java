@@ -6,6 +6,7 @@ import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.util.List;
 import java.util.Map;
@@ -134,8 +135,11 @@ final class NodeChecks {
                 .flatMap(NodeView::findings)
                 .filter(finding -> finding.getCheck().equals("quorum")
                         && finding.getNodeId().isEmpty())
-                .map(finding -> Finding.of(Finding.CLUSTER, finding))
-                .filter(finding -> finding.severity() == Finding.Severity.PROBLEM)
+                .filter(finding -> finding.getSeverity() == Severity.SEVERITY_PROBLEM)
+                .map(finding -> Finding.problem(
+                        Finding.CLUSTER,
+                        finding.getText(),
+                        "check that the nodes reach each other's raft addresses in both directions"))
                 .findFirst();
     }
 
