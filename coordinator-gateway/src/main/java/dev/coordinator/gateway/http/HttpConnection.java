@@ -196,7 +196,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private void readNext() {
         if (!decoder.hasWaitingBytes()) {
             decoder.resume();
+            requestTimeout.stop();
             channel.config().setAutoRead(true);
+            return;
+        }
+        if (decoder.isDecoding()) {
+            // A task would come too late if the end of the client's input is read next.
+            decoder.resume();
+            requestTimeout.start();
             return;
         }
         // Not called directly, because many short requests would overflow the stack.

@@ -2,7 +2,6 @@ package dev.coordinator.gateway.http;
 
 import dev.coordinator.gateway.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -18,12 +17,15 @@ import java.util.List;
  */
 class PausableRequestDecoder extends HttpRequestDecoder {
 
-    private static final ByteBuf EMPTY_LINE = Unpooled.wrappedBuffer(new byte[] {'\r', '\n'});
+    /** Some clients send empty lines after a body. More than two count as the start of a request. */
+    private static final int MAX_EMPTY_LINE_BYTES = 4;
 
     private final MemoryQuota.Share memory;
     private final Runnable onOverMemory;
     private int reservedBytes;
+    private int skippedBytes;
     private boolean isPaused;
+    private boolean isDecoding;
 
     /** @param onOverMemory called before the connection is closed because its waiting bytes exceed the quota */
     PausableRequestDecoder(HttpDecoderConfig config, MemoryQuota.Share memory, Runnable onOverMemory) {
@@ -34,9 +36,22 @@ class PausableRequestDecoder extends HttpRequestDecoder {
 
     void pause() {
         isPaused = true;
+        skippedBytes = 0;
+        skipEmptyLines(internalBuffer());
     }
 
-    /** Waiting bytes are decoded with the next input, which may be empty. */
+    private void skipEmptyLines(ByteBuf buffer) {
+        while (skippedBytes < MAX_EMPTY_LINE_BYTES && buffer.isReadable()) {
+            byte next = buffer.getByte(buffer.readerIndex());
+            if (next != '\r' && next != '\n') {
+                return;
+            }
+            buffer.skipBytes(1);
+            skippedBytes++;
+        }
+    }
+
+    /** Waiting bytes are decoded with the current input, otherwise with the next one, which may be empty. */
     void resume() {
         isPaused = false;
         releaseMemory();
@@ -46,21 +61,33 @@ class PausableRequestDecoder extends HttpRequestDecoder {
         return isPaused;
     }
 
-    /** Whether a part of the next request waits. An empty line is none: some clients send it after a body. */
+    /** Whether the caller runs within the decoding of an input. */
+    boolean isDecoding() {
+        return isDecoding;
+    }
+
+    /** Whether a part of the next request waits. */
     boolean hasWaitingBytes() {
-        return isPaused && actualReadableBytes() > 0 && !internalBuffer().equals(EMPTY_LINE);
+        return isPaused && actualReadableBytes() > 0;
     }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf buffer, List<Object> out) throws Exception {
-        if (!isPaused) {
+        if (isPaused) {
+            skipEmptyLines(buffer);
+        } else {
             super.decode(ctx, buffer, out);
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-        super.channelRead(ctx, message);
+        isDecoding = true;
+        try {
+            super.channelRead(ctx, message);
+        } finally {
+            isDecoding = false;
+        }
         if (hasWaitingBytes()) {
             ctx.channel().config().setAutoRead(false);
             if (memory.tryReserve(actualReadableBytes() - reservedBytes)) {

@@ -52,6 +52,11 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         return isReceiving;
     }
 
+    /** The input that is being read contains the start of another request. */
+    void start() {
+        isReceiving = true;
+    }
+
     /** The request is complete. */
     void stop() {
         isReceiving = false;

@@ -9,7 +9,9 @@ import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
 import dev.coordinator.gateway.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
@@ -173,21 +175,70 @@ final class PipeliningTest {
         assertThat(answerAll()).containsExactly(408);
     }
 
+    /** As with {@code printf ... | nc -N}: the end of the input closes the connection before any later task runs. */
     @Test
-    void emptyLineAfterABodyBeginsNoRequest() {
+    void immediateResponsesAreSentBeforeTheEndOfTheInputIsRead() {
         open(Long.MAX_VALUE);
-        send(request("a", "", 10) + "\r\n");
+        connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelReadComplete(ChannelHandlerContext ctx) {
+                ChannelFuture unused = ctx.close();
+            }
+        });
+        send(request("now", "", 0).repeat(5_000));
+
+        assertThat(answerAll()).hasSize(5_000).containsOnly(200);
+    }
+
+    @Test
+    void immediateAndLateResponsesKeepTheirOrderAndTheTimeLimit() {
+        open(Long.MAX_VALUE);
+        send(request("now", "", 0) + request("a", "", 0) + request("now", "", 10) + "GET /b HT");
+        assertThat(executed).containsExactly("now", "a");
+        assertThat(answerAll()).containsExactly(200, 200, 200);
         assertThat(connection.config().isAutoRead()).isTrue();
+
+        pass(Timeouts.DEFAULT.request());
+        assertThat(answerAll()).containsExactly(408);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\r\n", "\n", "\r\n\r\n"})
+    void emptyLinesAfterABodyBeginNoRequestAndHoldNoBuffer(String lines) {
+        open(Long.MAX_VALUE);
+        for (String route : List.of("a", "now")) {
+            ByteBuf received = send(request(route, "", 10) + lines);
+            assertThat(connection.config().isAutoRead()).isTrue();
+            assertThat(answerAll()).containsExactly(200);
+            assertThat(received.refCnt()).isZero();
+            pass(Timeouts.DEFAULT.request());
+        }
+        send(request("b", "", 10));
+        send(lines);
         assertThat(answerAll()).containsExactly(200);
 
         pass(Timeouts.DEFAULT.request());
-        send(request("b", "", 0));
-        assertThat(answerAll()).containsExactly(200);
+        assertThat(answerAll()).isEmpty();
+    }
+
+    @Test
+    void readingStopsAtAFloodOfEmptyLines() {
+        open(Long.MAX_VALUE);
+        send(request("a", "", 0));
+        for (int i = 0; i < 10; i++) {
+            send("\r\n");
+        }
+
+        assertThat(connection.config().isAutoRead()).isFalse();
     }
 
     private MemoryQuota open(long memoryBytes) {
         MemoryQuota memory = new MemoryQuota(memoryBytes);
-        Router router = new Router(List.of(route("a"), route("b"), route("c")));
+        Route immediate = Route.get("/now", (request, exchange) -> {
+            executed.add("now");
+            exchange.respond(GatewayResponse.json("{}"));
+        });
+        Router router = new Router(List.of(route("a"), route("b"), route("c"), immediate));
         connection.freezeTime();
         HttpGateway.assemble(
                 connection,
@@ -211,8 +262,10 @@ final class PipeliningTest {
                 + "\r\n\r\n" + "x".repeat(bodyBytes);
     }
 
-    private void send(String text) {
-        connection.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+    private ByteBuf send(String text) {
+        ByteBuf bytes = Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII);
+        connection.writeInbound(bytes);
+        return bytes;
     }
 
     private void pass(Duration time) {
