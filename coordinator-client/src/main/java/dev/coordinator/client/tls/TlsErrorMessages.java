@@ -23,6 +23,9 @@ public final class TlsErrorMessages {
     private static final String CLOSED_HINT =
             "closed the connection without a response; does it require TLS, or has it stopped?";
 
+    /** Precedes the name of an alert. Newer versions of Java put more text before it. */
+    private static final String ALERT_RECEIVED = "Received fatal alert: ";
+
     private static final Map<String, String> ALERTS = Map.of(
             "certificate_required", "requires a client certificate, and received none",
             // Java sends this alert if it received none.
@@ -92,8 +95,9 @@ public final class TlsErrorMessages {
     }
 
     private static Optional<String> alert(String message) {
-        return message.startsWith("Received fatal alert: ")
-                ? Optional.ofNullable(ALERTS.get(message.substring("Received fatal alert: ".length())))
+        int start = message.indexOf(ALERT_RECEIVED);
+        return start >= 0
+                ? Optional.ofNullable(ALERTS.get(message.substring(start + ALERT_RECEIVED.length())))
                         .or(() -> Optional.of("aborted the TLS handshake: " + message))
                 : Optional.empty();
     }
