@@ -147,16 +147,18 @@ final class ClusterProbeTest {
     }
 
     private static CompletableFuture<Void> startWhenPermitted(TestGroup group, NodeId node, Consumer<String> reporter) {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                new ClusterProbe(group.settings(node), 0).awaitPermission(reporter);
-                DataDirectory.bootstrap(group.folder(node), group.clusterId(), node);
-                ClusterProbe.answerProbes(group.start(node).peers(), other -> Optional.of(false))
-                        .serve(NOT_ASKED);
-            } catch (IOException | InterruptedException failed) {
-                throw new CompletionException(failed);
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        new ClusterProbe(group.settings(node), 0).awaitPermission(reporter);
+                        DataDirectory.bootstrap(group.folder(node), group.clusterId(), node);
+                        ClusterProbe.answerProbes(group.start(node).peers(), other -> Optional.of(false))
+                                .serve(NOT_ASKED);
+                    } catch (IOException | InterruptedException failed) {
+                        throw new CompletionException(failed);
+                    }
+                },
+                task -> new Thread(task).start()); // The common pool may have only one thread.
     }
 
     private static void makeJoining(TestGroup group, NodeId node) {
