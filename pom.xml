@@ -20,6 +20,8 @@
 
   <modules>
     <module>coordinator-proto</module>
+    <module>coordinator-lease</module>
+    <module>coordinator-common</module>
     <module>coordinator-client</module>
     <module>coordinator-client-shaded</module>
     <module>coordinator-spring-boot-starter</module>
@@ -28,6 +30,7 @@
     <module>coordinator-test</module>
     <module>coordinator-spring-boot-example</module>
     <module>coordinator-cli</module>
+    <module>coordinator-system-tests</module>
     <module>coordinator-dist</module>
     <module>coordinator-image</module>
   </modules>
@@ -152,8 +155,46 @@
       </dependency>
       <dependency>
         <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-lease</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
         <artifactId>coordinator-gateway</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-lease</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-cli</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
 
       <dependency>
@@ -399,6 +440,24 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- Test code that other modules use. A module that has some binds this to a phase. -->
+              <id>test-helpers</id>
+              <phase>none</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
+                <!-- Also with -Dmaven.test.skip, because Maven still resolves the jar. -->
+                <skip>false</skip>
+                <archive combine.self="override"/>
+                <includes>
+                  <include>**/*.class</include>
+                </includes>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>

@@ -19,6 +19,10 @@
       <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-common</artifactId>
+    </dependency>
     <!-- For "coordctl agent", which accepts requests like a node. -->
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -241,53 +245,14 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- They mostly wait for nodes and leases. -->
-          <forkCount>2</forkCount>
-        </configuration>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- mvn -B verify -DskipTests -Ppeers -pl coordinator-cli -am: compares check-ins with etcd, which must be
-         in PATH, and with plain gRPC; prints lines that begin with PEERS. -->
-    <profile>
-      <id>peers</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/PeerFigures.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Pscale -pl coordinator-cli -am: measures clusters with 1,000 to 1,000,000
-         instances in a quarter of an hour; prints lines that begin with SCALE. -Dscale.pools=334,33334 chooses other
-         sizes, in pools of three. -->
-    <profile>
-      <id>scale</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/ScaleFigures.java</include>
-              </includes>
-              <argLine>${test.jvm} -Xmx2g -XX:TieredStopAtLevel=1</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -21,6 +21,14 @@
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-lease</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-gateway</artifactId>
     </dependency>
     <dependency>
@@ -122,6 +130,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-lease</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -144,11 +158,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>de.hhu.stups</groupId>
-      <artifactId>tlatools</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -224,6 +233,12 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- target/dist/lib contains the server and its libraries. The manifest lists them for java -jar. -->
       <plugin>
@@ -323,103 +338,6 @@
   </build>
 
   <profiles>
-    <!-- mvn -B verify -DskipTests -Pmodel: checks the formal model without each rule, and in larger instances, -Dmodel.minutes=N
-         each; prints lines that begin with MODEL. -->
-    <profile>
-      <id>model</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/BrokenModel.java</include>
-                <include>**/LargeModel.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Pfigures: measures a cluster of three processes, prints lines that begin with FIGURE. -->
-    <profile>
-      <id>figures</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/Figures.java</include>
-                <include>**/WaitingFigures.java</include>
-                <include>**/NotificationFigures.java</include>
-                <include>**/ElectionFigures.java</include>
-              </includes>
-              <!-- This process generates the load on the same processors as the nodes. In its first seconds, the
-                   optimizing compiler would occupy one of them. -->
-              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Phostile -Dhostile.minutes=10 -pl coordinator-server -am: hostile traffic next to good
-         check-ins; prints lines that begin with HOSTILE. -->
-    <profile>
-      <id>hostile</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/HostileTraffic.java</include>
-              </includes>
-              <!-- As for the figures: this process generates the load. -->
-              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Pmembership -Dmembership.rounds=50 -pl coordinator-server -am: nodes leave and join a cluster of
-         five under load, while the leader changes constantly. -->
-    <profile>
-      <id>membership</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/MembershipIT.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- .ci/upgrade: upgrades a cluster from an earlier release and back. -->
-    <profile>
-      <id>upgrade</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/UpgradeRun.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- mvn -B verify -DskipTests -Psoak -Dsoak.minutes=60 -pl coordinator-server -am: runs the simulation on all cores;
          prints lines that begin with SOAK. See CONTRIBUTING.md. -->
     <profile>
@@ -490,62 +408,6 @@
                 <include>**/Benchmarks.java</include>
               </includes>
             </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -Pmutants -pl coordinator-server -am: mutation tests of the core; fails unless the scenarios
-         detect 90 % of the mutants without random runs. Needs ten minutes on two cores; report in target/pit-reports.
-         -->
-    <profile>
-      <id>mutants</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>${pitest.version}</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.pitest</groupId>
-                <artifactId>pitest-junit5-plugin</artifactId>
-                <version>${pitest-junit5.version}</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <targetClasses>
-                <param>dev.coordinator.server.lease.*</param>
-              </targetClasses>
-              <targetTests>
-                <param>dev.coordinator.server.lease.*Test</param>
-              </targetTests>
-              <excludedTestClasses>
-                <param>*RandomWalkTest</param>
-              </excludedTestClasses>
-              <threads>2</threads>
-              <mutationThreshold>90</mutationThreshold>
-              <timestampedReports>false</timestampedReports>
-              <failWhenNoMutations>true</failWhenNoMutations>
-              <outputFormats>
-                <param>HTML</param>
-                <param>CSV</param>
-              </outputFormats>
-            </configuration>
-            <executions>
-              <execution>
-                <id>mutants</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>

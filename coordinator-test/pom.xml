@@ -35,17 +35,10 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- In the jar of the kit: the lease rules and the messages, without the libraries of a node. -->
+    <!-- In the jar of the kit: the lease rules and the messages. -->
     <dependency>
       <groupId>dev.coordinator</groupId>
-      <artifactId>coordinator-server</artifactId>
-      <version>${project.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>coordinator-lease</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -88,7 +81,7 @@
               <minimizeJar>true</minimizeJar>
               <artifactSet>
                 <includes>
-                  <include>dev.coordinator:coordinator-server</include>
+                  <include>dev.coordinator:coordinator-lease</include>
                   <include>dev.coordinator:coordinator-proto</include>
                   <include>com.google.protobuf:protobuf-java</include>
                   <include>com.google.api.grpc:proto-google-common-protos</include>
@@ -96,7 +89,7 @@
               </artifactSet>
               <relocations>
                 <relocation>
-                  <pattern>dev.coordinator.server.lease</pattern>
+                  <pattern>dev.coordinator.lease</pattern>
                   <shadedPattern>${shaded}.lease</shadedPattern>
                 </relocation>
                 <relocation>
@@ -122,12 +115,6 @@
                     <exclude>META-INF/**</exclude>
                     <exclude>google/**</exclude>
                   </excludes>
-                </filter>
-                <filter>
-                  <artifact>dev.coordinator:coordinator-server</artifact>
-                  <includes>
-                    <include>dev/coordinator/server/lease/**</include>
-                  </includes>
                 </filter>
                 <filter>
                   <artifact>dev.coordinator:coordinator-proto</artifact>

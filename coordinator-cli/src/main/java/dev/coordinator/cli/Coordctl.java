@@ -1,15 +1,15 @@
 package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommonOptions.DurationConverter;
+import dev.coordinator.cli.command.CommandGroup;
+import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
-import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
-import dev.coordinator.cli.text.SpellingSuggestion;
+import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class Coordctl {
 
     private final Environment environment;
 
-    Coordctl(Environment environment) {
+    public Coordctl(Environment environment) {
         this.environment = environment;
     }
 
@@ -51,7 +51,7 @@ public final class Coordctl {
                 : withAllCommands().execute(arguments);
     }
 
-    CommandLine fullCommandLine() {
+    public CommandLine fullCommandLine() {
         return withAllCommands().configured();
     }
 

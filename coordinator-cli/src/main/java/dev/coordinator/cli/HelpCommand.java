@@ -3,20 +3,11 @@ package dev.coordinator.cli;
 import dev.coordinator.cli.Coordctl.ParseErrorMessages;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.UsageException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.IHelpSectionRenderer;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Parameters;
 
 /** Command that shows the help. Picocli's own one would define {@code --help} a second time. */
@@ -53,79 +44,5 @@ final class HelpCommand implements Callable<Integer> {
         command.usage(environment.out());
         environment.out().flush();
         return 0;
-    }
-
-    /**
-     * Layout of the help texts: a command's own options come before the common ones. Sentences are wrapped at the page
-     * width, independent of the line breaks in the source. Indented lines, such as examples, are kept as they are.
-     */
-    static final class HelpLayout {
-
-        private static final String INDENT = "  ";
-
-        private HelpLayout() {}
-
-        /** Applies the layout to a command and its subcommands. */
-        static void apply(CommandLine command) {
-            Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(command.getHelpSectionMap());
-            sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, help -> {
-                String[] description = help.commandSpec().usageMessage().description();
-                List<String> lines = new ArrayList<>(List.of(description).subList(0, Math.min(1, description.length)));
-                lines.addAll(paragraphs(List.of(description).subList(lines.size(), description.length)));
-                return wrapped(help, lines);
-            });
-            sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpLayout::options);
-            sections.put(
-                    UsageMessageSpec.SECTION_KEY_FOOTER,
-                    help -> wrapped(
-                            help,
-                            paragraphs(List.of(help.commandSpec().usageMessage().footer()))));
-            command.setHelpSectionMap(sections);
-        }
-
-        private static String options(Help help) {
-            CommandSpec spec = help.commandSpec();
-            Map<Boolean, List<OptionSpec>> inherited = spec.options().stream()
-                    .filter(option -> !option.hidden())
-                    .collect(Collectors.partitioningBy(OptionSpec::inherited));
-            List<OptionSpec> own = inherited.getOrDefault(false, List.of());
-            List<OptionSpec> common = inherited.getOrDefault(true, List.of());
-            return list(help, own) + (common.isEmpty() ? "" : String.format("%nCommon options%n") + list(help, common));
-        }
-
-        private static String list(Help help, List<OptionSpec> options) {
-            return help.optionListExcludingGroups(
-                    options,
-                    help.createDefaultLayout(),
-                    help.commandSpec().usageMessage().sortOptions() ? help.createDefaultOptionSort() : null,
-                    help.parameterLabelRenderer());
-        }
-
-        private static String wrapped(Help help, List<String> lines) {
-            UsageMessageSpec usage = help.commandSpec().usageMessage();
-            return Help.join(
-                            help.ansi(),
-                            usage.width(),
-                            usage.adjustLineBreaksForWideCJKCharacters(),
-                            lines.toArray(String[]::new),
-                            new StringBuilder())
-                    .toString();
-        }
-
-        /** Joins consecutive lines of text into paragraphs. */
-        static List<String> paragraphs(List<String> lines) {
-            List<String> joined = new ArrayList<>();
-            boolean inParagraph = false;
-            for (String line : lines) {
-                boolean isText = !line.isBlank() && !line.startsWith(INDENT);
-                if (isText && inParagraph) {
-                    joined.add(joined.remove(joined.size() - 1) + " " + line);
-                } else {
-                    joined.add(line);
-                }
-                inParagraph = isText;
-            }
-            return joined;
-        }
     }
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Environment of the running process: standard streams, variables, terminal and signals. */
-final class ProcessEnvironment {
+public final class ProcessEnvironment {
 
     /**
      * System property with the terminal's width, set by the launch script if standard output is a terminal. Java can't
@@ -46,7 +46,7 @@ final class ProcessEnvironment {
 
     private ProcessEnvironment() {}
 
-    static Environment current() {
+    public static Environment current() {
         return new Environment(
                 writer(new CheckedOutput()),
                 writer(new FileOutputStream(FileDescriptor.err)),

@@ -35,12 +35,12 @@ public final class CliRunner {
                 String.join(",", Stream.of(nodes).map(FakeNode::address).toList()));
     }
 
-    CliRunner with(String variable, String value) {
+    public CliRunner with(String variable, String value) {
         environment.put(variable, value);
         return this;
     }
 
-    CliRunner withRoot(Path directory) {
+    public CliRunner withRoot(Path directory) {
         root = directory;
         return this;
     }
@@ -50,7 +50,7 @@ public final class CliRunner {
         return this;
     }
 
-    CliRunner withTerminal(int columns, boolean colours) {
+    public CliRunner withTerminal(int columns, boolean colours) {
         layout = new TextLayout(OptionalInt.of(columns), colours);
         return this;
     }

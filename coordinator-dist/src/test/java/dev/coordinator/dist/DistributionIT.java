@@ -37,10 +37,10 @@ final class DistributionIT {
             "coordinator-server",
             "coordinator-cli",
             "coordinator-dist",
-            "coordinator-server/src/main/java/dev/coordinator/server/lease",
-            "coordinator-server/src/test/openapi/check-in.ts",
+            "coordinator-lease/src/main/java/dev/coordinator/lease",
+            "coordinator-system-tests/src/test/openapi/check-in.ts",
             "coordinator-server/src/test/resources/fuzz",
-            "coordinator-server/src/test/resources/scenarios/README.txt",
+            "coordinator-lease/src/test/resources/scenarios/README.txt",
             "deploy/quickstart.sh");
 
     @TempDir

@@ -33,24 +33,22 @@ final class ArchitectureTest {
 
     private static final String SERVER = "dev.coordinator.server";
     private static final String CLIENT = "dev.coordinator.client";
-    private static final String LEASE = within("lease");
+    private static final String LEASE = "dev.coordinator.lease..";
 
     /** Packages of the server that each of them may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
-            entry("lease", Set.of()),
-            entry("cluster", Set.of("lease")),
-            entry("outbox", Set.of("lease")),
-            entry("signing", Set.of("lease", "cluster")),
-            entry("replication", Set.of("lease", "cluster", "outbox", "signing")),
-            entry("membership", Set.of("lease", "cluster", "replication")),
-            entry("raft", Set.of("lease", "cluster", "replication", "membership", "tls")),
-            entry("watch", Set.of("lease")),
-            entry("webhook", Set.of("lease", "outbox", "config")),
-            entry("metrics", Set.of("lease", "outbox", "auth", "webhook")),
+            entry("cluster", Set.of()),
+            entry("outbox", Set.of()),
+            entry("signing", Set.of("cluster")),
+            entry("replication", Set.of("cluster", "outbox", "signing")),
+            entry("membership", Set.of("cluster", "replication")),
+            entry("raft", Set.of("cluster", "replication", "membership", "tls")),
+            entry("watch", Set.of()),
+            entry("webhook", Set.of("outbox", "config")),
+            entry("metrics", Set.of("outbox", "auth", "webhook")),
             entry(
                     "api",
                     Set.of(
-                            "lease",
                             "cluster",
                             "outbox",
                             "config",
@@ -61,8 +59,8 @@ final class ArchitectureTest {
                             "tls",
                             "auth",
                             "signing")),
-            entry("dns", Set.of("lease", "cluster", "replication", "auth", "config")),
-            entry("config", Set.of("lease", "cluster")),
+            entry("dns", Set.of("cluster", "replication", "auth", "config")),
+            entry("config", Set.of("cluster")),
             entry("auth", Set.of("config")),
             entry("tls", Set.of("config", "cluster")),
             entry("node", allPackages()));
@@ -82,7 +80,8 @@ final class ArchitectureTest {
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages(SERVER, CLIENT);
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .importPackages(SERVER, CLIENT, "dev.coordinator.lease");
 
     @Test
     void everyClassIsInAKnownPackage() {
@@ -196,6 +195,15 @@ final class ArchitectureTest {
     }
 
     @Test
+    void raftDoesNotUseTheGateway() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(within("raft"))
+                .should()
+                .dependOnClassesThat(resideInAPackage("dev.coordinator.gateway..")));
+    }
+
+    @Test
     void clientDoesNotUseTheLogFormat() {
         check(noClasses()
                 .that()
@@ -206,7 +214,6 @@ final class ArchitectureTest {
 
     private static Set<String> allPackages() {
         return new TreeSet<>(Set.of(
-                "lease",
                 "cluster",
                 "outbox",
                 "webhook",

@@ -1,15 +1,15 @@
 package dev.coordinator.test;
 
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.RejectionReason;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.lease.Requester;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

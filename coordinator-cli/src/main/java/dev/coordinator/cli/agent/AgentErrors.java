@@ -2,7 +2,7 @@ package dev.coordinator.cli.agent;
 
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ErrorStatuses;
+import dev.coordinator.gateway.errors.ErrorStatuses;
 import java.util.Map;
 
 /** Error responses of the agent itself, with the same reasons as those of a node where one exists. */

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.agent;
 
+import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.RawMarshaller;
-import dev.coordinator.gateway.net.ErrorStatuses;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

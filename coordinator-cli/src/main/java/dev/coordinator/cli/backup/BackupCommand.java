@@ -1,20 +1,15 @@
 package dev.coordinator.cli.backup;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
 import dev.coordinator.client.internal.TextFiles;
-import dev.coordinator.v1.BackupHeader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +31,7 @@ public final class BackupCommand extends CommandGroup {
     }
 
     /** Command that verifies a file, and prints text about it if it is valid. */
-    private abstract static class BackupFileCommand extends CliCommand {
+    abstract static class BackupFileCommand extends CliCommand {
 
         @Parameters(paramLabel = "FILE", description = "The backup file.")
         Path file = Path.of("");
@@ -54,81 +49,5 @@ public final class BackupCommand extends CommandGroup {
         }
 
         abstract List<String> lines(VerifiedBackup backup);
-    }
-
-    @Command(
-            name = "verify",
-            description = {
-                "Verify a backup file, and show what it contains.",
-                "Checks the format and all checksums. Needs no cluster.",
-            },
-            footer = {
-                "",
-                "  coordctl backup verify /backups/orders-monday.backup",
-                "",
-                "The exit status is 0 for a valid backup, and 1 for an invalid one.",
-            })
-    public static final class BackupVerifyCommand extends BackupFileCommand {
-
-        @Override
-        List<String> lines(VerifiedBackup backup) {
-            List<String> lines = new ArrayList<>(context.layout().lines(SanitizedText.of(file + " is valid.")));
-            lines.addAll(backup.describe(context.zone()).lines(context.layout()));
-            return lines;
-        }
-    }
-
-    @Command(
-            name = "restore",
-            description = {
-                "Show how to start a new cluster from a backup, after verifying the file.",
-                "Prints the commands to run on each node of the new cluster. It changes nothing itself.",
-            },
-            footer = {
-                "",
-                "  coordctl backup restore /backups/orders-monday.backup",
-            })
-    public static final class BackupRestoreCommand extends BackupFileCommand {
-
-        private static final String COMMAND = "     ";
-
-        @Override
-        List<String> lines(VerifiedBackup backup) {
-            return instructions(backup.header()).stream()
-                    .map(SanitizedText::of)
-                    .flatMap(this::wrapped)
-                    .toList();
-        }
-
-        /** Wraps text, but not commands, which are to be copied. */
-        private Stream<String> wrapped(String line) {
-            if (line.startsWith(COMMAND)) {
-                return Stream.of(line);
-            }
-            int indent = line.matches("\\d\\. .*") ? "1. ".length() : 0;
-            return context.layout().hanging(line.substring(0, indent), line.substring(indent), Style.PLAIN).stream();
-        }
-
-        private List<String> instructions(BackupHeader header) {
-            return List.of(
-                    file + " is valid.",
-                    "It contains " + VerifiedBackup.summary(header) + ", saved "
-                            + Formats.timestamp(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
-                    "",
-                    "1. Stop every node of cluster " + header.getClusterId()
-                            + ", and make sure that none is started again.",
-                    "2. Create the id of the new cluster, once. It is valid for this file and for 24h:",
-                    COMMAND + "coordinator-server new-cluster-id --restore " + file,
-                    "3. In the configuration of every new node, set cluster.id to this id, cluster.nodes to the"
-                            + " new nodes, and node.data_dir to an empty directory.",
-                    "4. Run on every node, with a copy of the same file:",
-                    COMMAND + "coordinator-server restore --config NODE.yaml " + file,
-                    "5. When all nodes are restored, start each one:",
-                    COMMAND + "coordinator-server --config NODE.yaml",
-                    "",
-                    "For 3h the new cluster grants no leases: instances may hold leases that are not in the"
-                            + " backup. To end this wait for a pool whose old primary is certainly dead:",
-                    COMMAND + "coordctl failover POOL --unsafe-now");
-        }
     }
 }

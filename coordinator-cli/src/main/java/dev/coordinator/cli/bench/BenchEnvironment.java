@@ -1,6 +1,5 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.cli.bench.BenchReport.NodeUsage;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.command.CommandContext;
@@ -16,8 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /**
  * Environment of a benchmark: a cluster without other pools, unless the user permits them. The pools of the benchmark
@@ -157,52 +154,6 @@ final class BenchEnvironment {
 
         BenchException(String message) {
             super(message);
-        }
-    }
-
-    /** Measurement of a load: its latencies, and the resources that the nodes and coordctl use for it. */
-    static final class Measurement {
-
-        private final BenchEnvironment environment;
-
-        Measurement(BenchEnvironment environment) {
-            this.environment = environment;
-        }
-
-        /**
-         * Runs the load and returns the report.
-         *
-         * @param timeout maximum time that counts; after that, only the last responses are awaited
-         */
-        BenchReport measure(String what, String noun, Duration timeout, Supplier<LatencyRecorder> work) {
-            List<NodeUsage> before = NodeUsage.read(environment.cluster());
-            Duration ownBefore = ownCpu();
-            long begin = System.nanoTime();
-            LatencyRecorder latencies = work.get();
-            Duration passed = Duration.ofNanos(System.nanoTime() - begin);
-            Duration own = ownCpu().minus(ownBefore);
-            List<NodeUsage> uses = NodeUsage.between(before, NodeUsage.read(environment.cluster()));
-            return new BenchReport(what, noun, passed.compareTo(timeout) < 0 ? passed : timeout, latencies, uses, own);
-        }
-
-        /** Progress of a phase with a duration: the elapsed part, and the responses per second. */
-        LongConsumer rateProgress(Duration length, String label) {
-            long begin = System.nanoTime();
-            return responses -> {
-                double passed = System.nanoTime() - begin;
-                environment
-                        .progress()
-                        .update(passed / length.toNanos(), (long) (responses / (passed / 1e9)) + " " + label);
-            };
-        }
-
-        /** Progress of a phase with a known number of responses. */
-        LongConsumer countProgress(long all, String label) {
-            return done -> environment.progress().update((double) done / all, done + " of " + all + " " + label);
-        }
-
-        private static Duration ownCpu() {
-            return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
         }
     }
 }

@@ -1,8 +1,6 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
-import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
-import dev.coordinator.cli.bench.CheckInClient.CallStyle;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;

@@ -1,7 +1,5 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
-import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.CheckInResponse;
@@ -65,32 +63,6 @@ interface CheckInClient {
     void send(SimulatedInstance instance);
 
     void close();
-
-    /** Ways to send check-ins. The names are the values of the option. */
-    enum CallStyle {
-        session,
-        unary,
-        http;
-
-        /** @param ports HTTP addresses of the nodes; only for {@code http} */
-        LoadGenerator.ClientFactory clientFactory(
-                BenchEnvironment environment, List<TcpEndpoint> ports, NodeSelection nodeSelection) {
-            if (this == http) {
-                return (worker, loop, listener) -> new HttpCheckInClient(
-                        ports.get(worker % ports.size()),
-                        environment.commandContext().token(),
-                        loop,
-                        listener);
-            }
-            List<Endpoint> nodes = environment.endpoints(nodeSelection);
-            return (worker, loop, listener) -> {
-                var channel = environment.cluster().openChannel(nodes.get(worker % nodes.size()), loop);
-                return this == session
-                        ? new SessionCheckInClient(channel, loop, listener)
-                        : new UnaryCheckInClient(channel, loop, listener);
-            };
-        }
-    }
 
     /** Client that sends all check-ins on one stream, as an agent does. Opens a new stream when one has ended. */
     final class SessionCheckInClient implements CheckInClient {

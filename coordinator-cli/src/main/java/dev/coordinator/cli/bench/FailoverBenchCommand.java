@@ -1,7 +1,6 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
-import dev.coordinator.cli.bench.BenchEnvironment.Measurement;
 import dev.coordinator.cli.bench.FailoverBenchCommand.FailoverLatencyBenchmark.FailoverTrigger;
 import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CliCommand;

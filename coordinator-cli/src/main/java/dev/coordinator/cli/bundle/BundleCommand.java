@@ -1,7 +1,6 @@
 package dev.coordinator.cli.bundle;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CliCommand.CommandGroup;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.command.UsageException;
@@ -10,7 +9,7 @@ import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.doctor.InspectionData;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
+import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
 import java.io.File;
@@ -172,13 +171,6 @@ public final class BundleCommand extends CliCommand {
     private interface TextSource {
         String read() throws IOException;
     }
-
-    @Command(
-            name = "debug",
-            description = "Collect diagnostics for support.",
-            synopsisSubcommandLabel = "COMMAND",
-            footer = {"", "  coordctl debug bundle"})
-    public static final class DebugCommand extends CommandGroup {}
 
     /**
      * Files of a node on its host, if it was installed with the systemd unit: its configuration and the end of its log.

@@ -2,7 +2,7 @@ package dev.coordinator.cli.certs;
 
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.client.internal.TextFiles;
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

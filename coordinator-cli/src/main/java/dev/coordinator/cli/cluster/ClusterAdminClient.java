@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;

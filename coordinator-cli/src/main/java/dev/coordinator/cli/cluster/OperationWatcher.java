@@ -9,8 +9,6 @@ import io.grpc.Context;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /**
  * Watcher of an operation: polls the cluster until the operation is done, and prints its progress when that changes.
@@ -125,37 +123,6 @@ final class OperationWatcher {
             } else {
                 context.printWrapped(sentence);
             }
-        }
-    }
-
-    /** Options of all commands that change the cluster: whether and how long to wait for the result. */
-    static final class WaitOptions {
-
-        private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofMinutes(10);
-        private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
-
-        @Option(names = "--no-wait", description = "Don't wait for the result.")
-        private boolean noWait;
-
-        @Option(
-                names = "--wait-for",
-                paramLabel = "DURATION",
-                description = "Wait at most this long, such as 30s. Default: 10m, for a leadership transfer 10s."
-                        + " After that the operation continues in the background.")
-        @Nullable
-        private Duration timeout;
-
-        boolean shouldWait() {
-            return !noWait;
-        }
-
-        Duration timeout() {
-            return timeout == null ? MEMBERSHIP_TIMEOUT : timeout;
-        }
-
-        /** Timeout of a leadership transfer, which succeeds within an election timeout or not at all. */
-        Duration transferTimeout() {
-            return timeout == null ? TRANSFER_TIMEOUT : timeout;
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
-import dev.coordinator.cli.cluster.OperationWatcher.WaitOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeStanding;

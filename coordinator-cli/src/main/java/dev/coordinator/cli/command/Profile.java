@@ -1,7 +1,7 @@
 package dev.coordinator.cli.command;
 
-import dev.coordinator.cli.text.SpellingSuggestion;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.common.text.SpellingSuggestion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

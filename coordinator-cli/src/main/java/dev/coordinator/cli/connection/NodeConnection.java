@@ -1,7 +1,6 @@
 package dev.coordinator.cli.connection;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.internal.GrpcChannels;

@@ -3,7 +3,7 @@ package dev.coordinator.cli.doctor;
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
+import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.instance;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UnsignedLongConverter;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;

@@ -3,7 +3,6 @@ package dev.coordinator.cli.join;
 import dev.coordinator.cli.command.CancellationSignal;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.join.MembershipEvent.MembershipEventTracker;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Member;

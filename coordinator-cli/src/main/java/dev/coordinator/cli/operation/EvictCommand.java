@@ -1,7 +1,7 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.CommonOptions.UnsignedLongConverter;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UnsignedLongConverter;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.HumanDuration;

@@ -10,7 +10,7 @@ import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.pool.ExplainCommand;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.HumanDuration;
-import dev.coordinator.cli.text.MessageJson.JsonObjectBuilder;
+import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.ParsedTime;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.ExplainRequest;

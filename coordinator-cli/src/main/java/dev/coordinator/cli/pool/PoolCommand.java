@@ -1,7 +1,7 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions.ReadOptions;
+import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions.RequesterOptions;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.RequesterOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;

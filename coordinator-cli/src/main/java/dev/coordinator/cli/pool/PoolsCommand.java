@@ -1,8 +1,8 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions.ListOptions;
-import dev.coordinator.cli.command.CommonOptions.ReadOptions;
+import dev.coordinator.cli.command.ListOptions;
+import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.Table;

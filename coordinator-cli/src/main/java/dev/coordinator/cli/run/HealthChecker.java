@@ -1,6 +1,5 @@
 package dev.coordinator.cli.run;
 
-import dev.coordinator.cli.run.ProcessSpec.UnwatchedProcess;
 import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Membership;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

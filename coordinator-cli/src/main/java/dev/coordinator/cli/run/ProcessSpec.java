@@ -1,8 +1,6 @@
 package dev.coordinator.cli.run;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,28 +48,5 @@ record ProcessSpec(List<String> command, Map<String, String> environment, Option
         more.put("COORDINATOR_EPOCH", epoch);
         more.put("COORDINATOR_REASON", reason);
         return new ProcessSpec(command, more, stopSignal, input);
-    }
-
-    /** Process in its own session and process group, without a watchdog: for commands that may outlive the lease. */
-    static final class UnwatchedProcess {
-
-        private UnwatchedProcess() {}
-
-        static Process start(ProcessSpec spec, ProcessBuilder.Redirect output) throws IOException {
-            List<String> command = new ArrayList<>(List.of("setsid"));
-            command.addAll(spec.command());
-            ProcessBuilder builder =
-                    new ProcessBuilder(command).redirectOutput(output).redirectError(output);
-            InheritedProcessState.restoreLocale(builder.environment());
-            builder.environment().putAll(spec.environment());
-            Process process = builder.start();
-            process.getOutputStream().close();
-            return process;
-        }
-
-        /** Kills the process and its process group. */
-        static void kill(Process process) {
-            Watchdog.signalDirectly(process.pid(), "KILL");
-        }
     }
 }

@@ -1,13 +1,11 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
-import dev.coordinator.cli.run.TokenFileWriter.TokenFileConfig;
 import dev.coordinator.client.Member;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
@@ -190,28 +188,6 @@ public final class RunCommand extends CliCommand {
                             .equals("socket:[" + stream.substring(stream.indexOf(':') + 1) + "]");
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    /** Exception when the program can't be run; the message says why and what to do. */
-    static final class RunRejectedException extends RuntimeException {
-
-        private static final long serialVersionUID = 1;
-
-        private final int status;
-
-        RunRejectedException(ExitStatus status, String message) {
-            this(status.code(), message);
-        }
-
-        RunRejectedException(int status, String message) {
-            super(message);
-            this.status = status;
-        }
-
-        /** Exit status of coordctl. */
-        int status() {
-            return status;
         }
     }
 }

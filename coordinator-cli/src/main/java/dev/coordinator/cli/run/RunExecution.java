@@ -4,8 +4,6 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.join.MemberOptions;
-import dev.coordinator.cli.run.RunCommand.RunRejectedException;
-import dev.coordinator.cli.run.TokenFileWriter.TokenFileConfig;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Incarnation;

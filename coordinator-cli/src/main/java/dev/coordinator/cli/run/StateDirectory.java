@@ -1,9 +1,8 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import dev.coordinator.client.Incarnation;
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.run.ProcessSpec.UnwatchedProcess;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.text.HumanDuration;

@@ -2,7 +2,6 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
-import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +100,4 @@ final class TokenFileWriter implements AutoCloseable {
             }
         }
     }
-
-    /** Resource for which fencing tokens are signed, and the file in which the program finds them. */
-    record TokenFileConfig(String resource, Path file) {}
 }

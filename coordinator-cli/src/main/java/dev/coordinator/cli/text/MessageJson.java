@@ -2,11 +2,7 @@ package dev.coordinator.cli.text;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
-import com.google.protobuf.util.Values;
-import java.util.List;
 
 /** JSON format of protobuf messages, as in the HTTP API: all fields present, 64-bit numbers as strings. */
 public final class MessageJson {
@@ -28,41 +24,6 @@ public final class MessageJson {
             return printer.print(message);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a message can't be written as JSON", e);
-        }
-    }
-
-    /** Builder of JSON objects for output. Integers are strings, as in all JSON of the API. */
-    public static final class JsonObjectBuilder {
-
-        private final Struct.Builder object = Struct.newBuilder();
-
-        public JsonObjectBuilder with(String name, Value value) {
-            object.putFields(name, value);
-            return this;
-        }
-
-        public JsonObjectBuilder with(String name, String text) {
-            return with(name, Values.of(text));
-        }
-
-        public JsonObjectBuilder with(String name, boolean value) {
-            return with(name, Values.of(value));
-        }
-
-        public JsonObjectBuilder with(String name, long number) {
-            return with(name, Long.toUnsignedString(number));
-        }
-
-        public JsonObjectBuilder with(String name, Struct value) {
-            return with(name, Values.of(value));
-        }
-
-        public JsonObjectBuilder with(String name, List<Struct> values) {
-            return with(name, Values.of(values.stream().map(Values::of).toList()));
-        }
-
-        public Struct build() {
-            return object.build();
         }
     }
 }

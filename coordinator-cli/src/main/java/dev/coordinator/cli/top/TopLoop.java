@@ -4,7 +4,6 @@ import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
 import dev.coordinator.cli.top.ScreenRenderer.Frame;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
-import dev.coordinator.cli.top.ViewState.KeyBindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package dev.coordinator.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.connection.ClusterClient.CallResult;
 import dev.coordinator.cli.connection.FailedAttempt.SocketErrors;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;

@@ -3,7 +3,6 @@ package dev.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.cli.run.RunCommand.RunRejectedException;
 import dev.coordinator.client.Incarnation;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
-import dev.coordinator.cli.top.ViewState.KeyBindings;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;

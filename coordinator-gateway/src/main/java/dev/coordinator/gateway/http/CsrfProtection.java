@@ -1,7 +1,6 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;

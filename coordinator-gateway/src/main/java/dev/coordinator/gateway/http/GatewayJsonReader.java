@@ -12,7 +12,6 @@ import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;

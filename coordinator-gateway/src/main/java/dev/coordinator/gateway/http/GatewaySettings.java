@@ -1,14 +1,9 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import io.netty.channel.ChannelPipeline;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
+import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.UnixListenAddress;
 import java.util.Optional;
 import java.util.Set;
-import javax.net.ssl.SSLSession;
 
 /**
  * Settings of the HTTP server.
@@ -44,72 +39,5 @@ public record GatewaySettings(
         READ_ONLY,
         /** The console also offers the actions of an operator. */
         ON
-    }
-
-    /** TLS of the gateway's port: adds the TLS handlers, and reads client certificates. */
-    public interface TlsFrontend {
-
-        /** Plaintext: no TLS. */
-        TlsFrontend NONE = new TlsFrontend() {
-            @Override
-            public void addHandlers(ChannelPipeline pipeline) {}
-
-            @Override
-            public PresentedCertificate certificate(SSLSession session) {
-                return PresentedCertificate.NONE;
-            }
-        };
-
-        /** Adds the handlers that must come first to the pipeline of a new connection. */
-        void addHandlers(ChannelPipeline pipeline);
-
-        /** Returns the certificate that the client has presented. */
-        PresentedCertificate certificate(SSLSession session);
-    }
-
-    /**
-     * TCP address of a listener. Unlike an address to connect to, it may lack the host or the port.
-     *
-     * @param host address or name of the interface; empty: all interfaces
-     * @param port 0: any free port
-     */
-    public record TcpListenAddress(String host, int port) {
-
-        /**
-         * Resolves the host.
-         *
-         * @throws IOException if the host is unknown
-         */
-        public InetSocketAddress address() throws IOException {
-            InetSocketAddress address =
-                    host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
-            if (address.isUnresolved()) {
-                throw new IOException("the host is unknown");
-            }
-            return address;
-        }
-
-        @Override
-        public String toString() {
-            return (host.isEmpty() ? "*" : host) + ":" + port;
-        }
-    }
-
-    /**
-     * Unix domain socket of a listener.
-     *
-     * @param path of the socket file
-     * @param permissions of the socket file; a user who may write to it may connect
-     */
-    public record UnixListenAddress(Path path, Set<PosixFilePermission> permissions) {
-
-        public UnixListenAddress {
-            permissions = Set.copyOf(permissions);
-        }
-
-        @Override
-        public String toString() {
-            return "unix:" + path;
-        }
     }
 }

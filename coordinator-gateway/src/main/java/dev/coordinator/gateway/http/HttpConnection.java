@@ -1,12 +1,11 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.MemoryQuota;
+import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.http.RequestDispatcher.Client;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.MemoryQuota;
-import dev.coordinator.gateway.net.RemoteAddress;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -8,8 +8,8 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ErrorStatuses;
-import dev.coordinator.gateway.net.FairQuota;
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.gateway.errors.ErrorStatuses;
 import io.grpc.Metadata;
 import io.grpc.protobuf.StatusProto;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -187,22 +187,5 @@ record HttpError(HttpResponseStatus httpStatus, Status status, Map<String, Strin
 
     private static Status status(Code code, String reason, String message, Map<String, String> metadata) {
         return ErrorStatuses.error(code, message, reason, metadata).build();
-    }
-
-    /** Thrown when a request is rejected before a service has received it. The request had no effect. */
-    static final class RequestRejectedException extends Exception {
-
-        private static final long serialVersionUID = 1;
-
-        private final transient HttpError httpError;
-
-        RequestRejectedException(HttpError httpError) {
-            super(httpError.status().getMessage(), null, false, false);
-            this.httpError = httpError;
-        }
-
-        HttpError httpError() {
-            return httpError;
-        }
     }
 }

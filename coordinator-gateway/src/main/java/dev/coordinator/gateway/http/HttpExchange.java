@@ -1,10 +1,7 @@
 package dev.coordinator.gateway.http;
 
 import com.google.protobuf.ByteString;
-import dev.coordinator.gateway.http.RequestDispatcher.Client;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -116,19 +113,6 @@ final class HttpExchange {
             onDisconnect.run();
         }
     }
-
-    /**
-     * Request with its route's variables.
-     *
-     * @param path values of the variables, still encoded
-     * @param content body; valid only while the request is being handled
-     */
-    record GatewayRequest(
-            RequestTarget requestTarget,
-            Map<String, String> path,
-            HttpHeaders headers,
-            ByteBuf content,
-            Client client) {}
 
     /**
      * Complete response.

@@ -1,15 +1,14 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
-import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
-import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.MemoryQuota;
-import dev.coordinator.gateway.net.RemoteAddress;
-import dev.coordinator.gateway.net.UnixSocketFile;
+import dev.coordinator.common.net.ConnectionAcceptLimiter;
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.MemoryQuota;
+import dev.coordinator.common.net.RemoteAddress;
+import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.common.net.UnixSocketFile;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -2,8 +2,6 @@ package dev.coordinator.gateway.http;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.v1.GetInstanceResponse;
 import dev.coordinator.v1.GetPoolResponse;

@@ -1,6 +1,6 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.net.MemoryQuota;
+import dev.coordinator.common.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

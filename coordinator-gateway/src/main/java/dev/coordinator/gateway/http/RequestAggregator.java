@@ -1,8 +1,8 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.MemoryQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.MemoryQuota;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.FullHttpMessage;

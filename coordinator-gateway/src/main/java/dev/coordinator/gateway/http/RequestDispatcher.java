@@ -1,15 +1,12 @@
 package dev.coordinator.gateway.http;
 
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.RateLimiter;
+import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
-import dev.coordinator.gateway.net.FairQuota;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.gateway.net.RateLimiter;
-import dev.coordinator.gateway.net.RemoteAddress;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;

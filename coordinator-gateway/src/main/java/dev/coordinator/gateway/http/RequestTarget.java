@@ -1,6 +1,5 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.coordinator.gateway.http;
 
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import dev.coordinator.gateway.http.Route.PathTemplate;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;

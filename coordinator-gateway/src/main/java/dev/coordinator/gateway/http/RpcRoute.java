@@ -5,7 +5,6 @@ import com.google.api.HttpRule;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import dev.coordinator.gateway.http.Route.PathTemplate;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;

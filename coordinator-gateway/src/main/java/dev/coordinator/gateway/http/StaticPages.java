@@ -6,8 +6,6 @@ import com.google.rpc.Status;
 import dev.coordinator.gateway.console.ConsoleFiles;
 import dev.coordinator.gateway.console.ConsoleFiles.ConsoleFile;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.Route.PathTemplate;
 import io.netty.handler.codec.http.HttpHeaderNames;

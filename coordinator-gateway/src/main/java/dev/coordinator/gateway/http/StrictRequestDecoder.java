@@ -1,8 +1,7 @@
 package dev.coordinator.gateway.http;
 
 import com.google.rpc.Code;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.net.MemoryQuota;
+import dev.coordinator.common.net.MemoryQuota;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;

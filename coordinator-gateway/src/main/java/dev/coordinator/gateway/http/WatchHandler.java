@@ -1,8 +1,6 @@
 package dev.coordinator.gateway.http;
 
 import com.google.protobuf.Message;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
-import dev.coordinator.gateway.http.HttpExchange.GatewayRequest;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.CallOptions;

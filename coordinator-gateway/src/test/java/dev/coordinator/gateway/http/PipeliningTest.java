@@ -2,11 +2,10 @@ package dev.coordinator.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.gateway.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -2,12 +2,11 @@ package dev.coordinator.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.MemoryQuota;
+import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
-import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.MemoryQuota;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

@@ -1,36 +1,28 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.ListenerLimits.HandshakeFailureListener;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.MemoryQuota;
+import dev.coordinator.common.net.RateLimiter;
+import dev.coordinator.common.net.RemoteAddress;
+import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
-import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.gateway.http.LocalRoute;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.ListenerLimits.HandshakeFailureListener;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.gateway.net.MemoryQuota;
-import dev.coordinator.gateway.net.RateLimiter;
-import dev.coordinator.gateway.net.RemoteAddress;
-import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
 import dev.coordinator.server.api.CheckInProtoMapper.CheckInJitter;
 import dev.coordinator.server.api.CommandDispatcher.RequestRateLimiter;
 import dev.coordinator.server.api.LeaseEndpoint.CheckInServices;
-import dev.coordinator.server.api.NodeHealth.HealthRoutes;
-import dev.coordinator.server.api.NodeHealth.NodeDrain;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
+import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.tls.ListenerTls;
-import dev.coordinator.v1.CheckInRequest;
-import dev.coordinator.v1.LeaseServiceGrpc;
 import io.grpc.BindableService;
-import io.grpc.ManagedChannel;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
@@ -329,31 +321,6 @@ public final class ApiServer {
      */
     public record ApiSecurity(
             Optional<AccessControl> access, Audit audit, LimitMeter limits, Runnable handshakeFailures) {}
-
-    /** Check-in over gRPC that makes a node load its classes before the first client calls. */
-    public static final class WarmupCall {
-
-        private WarmupCall() {}
-
-        /** Whether the node has responded in time. */
-        public static boolean checkIn(String host, int port, Duration timeout) {
-            ManagedChannel channel =
-                    NettyChannelBuilder.forAddress(host, port).usePlaintext().build();
-            try {
-                LeaseServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                        .checkIn(CheckInRequest.newBuilder()
-                                .setPool("training")
-                                .setInstanceId("b")
-                                .build());
-                return true;
-            } catch (StatusRuntimeException notYet) {
-                return false;
-            } finally {
-                channel.shutdownNow();
-            }
-        }
-    }
 
     /**
      * Configuration of one node's API server.

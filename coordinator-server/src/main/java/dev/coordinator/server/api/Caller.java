@@ -1,14 +1,13 @@
 package dev.coordinator.server.api;
 
-import com.google.protobuf.Message;
+import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.net.RemoteAddress;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.auth.Authentication;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import io.grpc.Attributes;
@@ -173,35 +172,6 @@ final class Caller {
 
         boolean isLocal() {
             return address.equals(RemoteAddress.UNIX);
-        }
-    }
-
-    /**
-     * Requester of a change, as stated in the request. This proves nothing: with access control the audit log also has
-     * the principal and the address.
-     */
-    record RequestedBy(String requestedBy, String comment) {
-
-        /** Leaves room for the address, which {@link Caller#auditName} adds. */
-        static final int MAX_CHARACTERS_OF_NAME = 192;
-
-        /** @param request has the fields requested_by and comment */
-        static RequestedBy of(Message request) {
-            return new RequestedBy(text(request, "requested_by"), text(request, "comment"));
-        }
-
-        static String text(Message request, String field) {
-            return (String) request.getField(request.getDescriptorForType().findFieldByName(field));
-        }
-
-        void validate(FieldViolations violations) {
-            violations.requireText("requested_by", requestedBy, MAX_CHARACTERS_OF_NAME);
-            violations.requireText("comment", comment, Requester.MAX_CHARACTERS);
-        }
-
-        /** Returns the requester to be stored. Must be called on the thread that starts the call. */
-        Requester toRequester() {
-            return new Requester(Caller.current().auditName(requestedBy), comment);
         }
     }
 }

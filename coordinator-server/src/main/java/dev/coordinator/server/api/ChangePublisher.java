@@ -2,10 +2,10 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.http.LongPolls.PoolChange;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.InstanceId;
 import dev.coordinator.server.replication.ChangeListener;
 import dev.coordinator.server.watch.WatchHub;
 import dev.coordinator.server.watch.WatchHub.WatchLimits;

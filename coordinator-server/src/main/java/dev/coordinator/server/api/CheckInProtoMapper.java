@@ -1,9 +1,9 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.LeaveResponse;

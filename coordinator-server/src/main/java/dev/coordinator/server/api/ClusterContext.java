@@ -5,7 +5,7 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.PeerStatusTracker;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
+import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
-import dev.coordinator.server.api.NodeHealth.NodeDrain;
+import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.config.ReloadedFiles;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;

@@ -8,7 +8,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
+import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ErrorStatuses;
+import dev.coordinator.gateway.errors.ErrorStatuses;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

@@ -1,13 +1,13 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Change.RankedCandidate;
-import dev.coordinator.server.lease.Explanation;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.Role.RoleReason;
-import dev.coordinator.server.lease.StateStatistics;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.RankedCandidate;
+import dev.coordinator.lease.Explanation;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
+import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.NodeRole;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.signing.TokenSigner;
 import dev.coordinator.server.signing.TokenSigner.FencingClaims;
 import dev.coordinator.v1.SessionRequest;

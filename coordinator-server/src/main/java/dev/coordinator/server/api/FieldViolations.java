@@ -2,8 +2,8 @@ package dev.coordinator.server.api;
 
 import com.google.rpc.BadRequest;
 import com.google.rpc.Status;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.coordinator.server.api;
 
 import com.google.common.base.Throwables;
-import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
-import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.UnixSocketFile;
+import dev.coordinator.common.net.ConnectionAcceptLimiter;
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.Caller.CallOrigin;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;

@@ -1,13 +1,13 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.http.GatewaySettings;
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
 import dev.coordinator.gateway.http.HttpGateway;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.http.LongPolls;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
+import dev.coordinator.gateway.http.TlsFrontend;
 import dev.coordinator.server.api.Caller.CallOrigin;
 import dev.coordinator.server.tls.ListenerTls;
 import io.grpc.ManagedChannel;

@@ -1,11 +1,10 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.FairQuota;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;

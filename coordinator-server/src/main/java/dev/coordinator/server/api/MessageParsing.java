@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;

@@ -1,9 +1,8 @@
 package dev.coordinator.server.api;
 
 import com.google.protobuf.Message;
-import dev.coordinator.server.api.Caller.RequestedBy;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
+import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;

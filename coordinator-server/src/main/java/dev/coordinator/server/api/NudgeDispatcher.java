@@ -1,9 +1,9 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.v1.NudgeReason;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,17 +1,16 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.api.QueryExecutor.ResultPage;
-import dev.coordinator.server.api.QueryExecutor.ResultPage.PageRequest;
+import dev.coordinator.server.api.ResultPage.PageRequest;
 import dev.coordinator.server.api.WatchManager.WatchParameters;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetHistoryRequest;

@@ -1,11 +1,11 @@
 package dev.coordinator.server.api;
 
 import com.google.protobuf.Message;
-import dev.coordinator.server.api.ApiErrors.ReplicationErrors.RetryAdvice;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.server.api.FieldViolations.Validated;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceId;
+import dev.coordinator.server.api.ReplicationErrors.RetryAdvice;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CallOffHandoverResponse;
 import dev.coordinator.v1.CancelSwitchOverRequest;

@@ -1,25 +1,18 @@
 package dev.coordinator.server.api;
 
-import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.server.api.ApiErrors.ReplicationErrors;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.LeaseEndpoint.CheckInServices;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
-import dev.coordinator.server.api.SessionInstances.SessionInstance;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.RejectionReason;
-import dev.coordinator.server.lease.CommandResult.Violation;
-import dev.coordinator.server.lease.Role;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
-import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.NudgeReason;
 import dev.coordinator.v1.SessionRequest;
@@ -28,7 +21,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -304,83 +296,5 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         unsent.clear();
         instances.clear();
         onClose.accept(this);
-    }
-
-    /**
-     * Authorizes each message of a session. Belongs to the session's event loop.
-     *
-     * <p>A renewal contains only a handle. It is permitted if this session received the handle, and may still check in for
-     * its instance. This also applies without access control: the address may belong to another cluster by now, where
-     * the same handle stands for another instance.
-     */
-    static final class SessionAuthorizer {
-
-        private static final String CALL = "Session";
-
-        private final AuthInterceptor authInterceptor;
-        private final Caller caller;
-        private final SessionInstances instances;
-
-        SessionAuthorizer(AuthInterceptor authInterceptor, Caller caller, SessionInstances instances) {
-            this.authInterceptor = authInterceptor;
-            this.caller = caller;
-            this.instances = instances;
-        }
-
-        /** Returns the pool of a request that reads a pool. */
-        static String poolOf(Message message) {
-            return message instanceof GetPoolRequest request ? request.getPool() : "";
-        }
-
-        /** Whether the session may still receive messages about the instance. */
-        boolean isPermitted(InstanceKey instance) {
-            return caller.isPermitted(permissionFor(instance));
-        }
-
-        private static RequiredPermission permissionFor(InstanceKey instance) {
-            return RequiredPermission.checkIn(
-                    instance.pool().value(), instance.instance().value());
-        }
-
-        /** Returns why the message is denied; empty: it is permitted. */
-        Optional<Status> authorize(SessionRequest request) {
-            return switch (request.getMessageCase()) {
-                case CHECK_IN ->
-                    authorize(
-                            request.getCheckIn().getPool(), request.getCheckIn().getInstanceId());
-                case LEAVE ->
-                    authorize(request.getLeave().getPool(), request.getLeave().getInstanceId());
-                case RENEWAL -> authorize(request.getRenewal().getHandle());
-                case MESSAGE_NOT_SET -> Optional.empty();
-            };
-        }
-
-        private Optional<Status> authorize(String pool, String instance) {
-            return authInterceptor.authorize(caller, RequiredPermission.checkIn(pool, instance), CALL);
-        }
-
-        private Optional<Status> authorize(long handle) {
-            Optional<SessionInstance> known = instances.find(handle);
-            if (known.isEmpty()) {
-                return Optional.of(unknownHandle(handle));
-            }
-            SessionInstance instance = known.get();
-            if (instance.updatePermissionsVersion(caller.permissionsVersion())) {
-                return Optional.empty();
-            }
-            Optional<Status> error = authInterceptor.authorize(caller, permissionFor(instance.key()), CALL);
-            if (error.isPresent()) {
-                instances.assignHandle(instance, 0);
-            }
-            return error;
-        }
-
-        /** Same error as for an unknown handle, so that it reveals nothing about the handles of others. */
-        private static Status unknownHandle(long handle) {
-            return ApiErrors.rejected(new CommandResult.Rejected(
-                    RejectionReason.UNKNOWN_HANDLE,
-                    List.of(new Violation(
-                            "handle", "a handle that this session received", Long.toUnsignedString(handle)))));
-        }
     }
 }

@@ -1,9 +1,9 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.util.HashMap;

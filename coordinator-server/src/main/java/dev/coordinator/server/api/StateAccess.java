@@ -1,12 +1,12 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.lease.ClusterTime;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.replication.CommandSubmitter;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.UpdateCallback;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.TokenSigner;
 import java.util.function.Supplier;
 

@@ -1,14 +1,14 @@
 package dev.coordinator.server.api;
 
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.FairQuota;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.watch.WatchCursor;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.gateway.http.GatewayJson;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeId;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.auth;
 
-import dev.coordinator.gateway.net.RateLimiter;
+import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.SignatureRateLimiter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;

@@ -1,13 +1,12 @@
 package dev.coordinator.server.auth;
 
 import com.nimbusds.jwt.SignedJWT;
-import dev.coordinator.gateway.net.RateLimiter;
+import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.TokenEntry;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
 import dev.coordinator.server.config.Glob;
 import java.text.ParseException;
 import java.util.ArrayList;

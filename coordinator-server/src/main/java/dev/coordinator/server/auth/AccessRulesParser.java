@@ -1,12 +1,12 @@
 package dev.coordinator.server.auth;
 
+import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.CertificateRule;
 import dev.coordinator.server.auth.AccessRules.Grant;
 import dev.coordinator.server.auth.AccessRules.TokenEntry;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
-import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.DurationText;

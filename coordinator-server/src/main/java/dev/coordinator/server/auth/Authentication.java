@@ -1,10 +1,9 @@
 package dev.coordinator.server.auth;
 
+import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.GrantedPermissions;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
 import java.util.Optional;
 
 /**

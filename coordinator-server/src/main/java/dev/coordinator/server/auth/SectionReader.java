@@ -1,7 +1,7 @@
 package dev.coordinator.server.auth;
 
 import dev.coordinator.server.config.ConfigErrors;
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
+import dev.coordinator.server.config.QuotedText;
 import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.cluster;
 
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.lease.Requester;
 
 /**
  * Change of one node in the roster.

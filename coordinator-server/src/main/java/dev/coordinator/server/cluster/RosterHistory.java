@@ -1,6 +1,5 @@
 package dev.coordinator.server.cluster;
 
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,8 @@
 package dev.coordinator.server.config;
 
+import static dev.coordinator.common.text.SpellingSuggestion.corrections;
+
 import dev.coordinator.server.config.ConfigErrors.ConfigError;
-import dev.coordinator.server.config.RawSetting.EnvironmentSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -116,31 +117,13 @@ public final class ConfigErrors {
         private static int distance(String written, String known) {
             return known.endsWith("_" + last(written))
                     ? 1
-                    : Math.min(edits(written, known), edits(last(written), last(known)) + 1);
+                    : Math.min(corrections(written, known), corrections(last(written), last(known)) + 1);
         }
 
         private static String last(String name) {
             return name.startsWith(EnvironmentSource.PREFIX)
                     ? name.substring(EnvironmentSource.PREFIX.length())
                     : name.substring(name.lastIndexOf('.') + 1);
-        }
-
-        /** Levenshtein distance: the minimum number of insertions, deletions and replacements. */
-        private static int edits(String from, String to) {
-            int[] row = new int[to.length() + 1];
-            for (int j = 0; j <= to.length(); j++) {
-                row[j] = j;
-            }
-            for (int i = 1; i <= from.length(); i++) {
-                int diagonal = row[0];
-                row[0] = i;
-                for (int j = 1; j <= to.length(); j++) {
-                    int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                    diagonal = row[j];
-                    row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-                }
-            }
-            return row[to.length()];
         }
     }
 
@@ -155,23 +138,6 @@ public final class ConfigErrors {
         @Override
         public String toString() {
             return location + ": " + what;
-        }
-    }
-
-    /** Quotes a value for a message: on one line, and truncated if it is long. */
-    public static final class QuotedText {
-
-        private static final int MAX = 80;
-
-        private QuotedText() {}
-
-        public static String of(String text) {
-            String line = text.codePoints()
-                    .map(c -> Character.isISOControl(c) ? '?' : c)
-                    .limit(MAX)
-                    .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                    .toString();
-            return '"' + line + (text.codePointCount(0, text.length()) > MAX ? "…\"" : "\"");
         }
     }
 

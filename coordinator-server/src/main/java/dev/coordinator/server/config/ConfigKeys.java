@@ -7,8 +7,6 @@ import dev.coordinator.server.config.NodeConfiguration.LogLevel;
 import dev.coordinator.server.config.NodeConfiguration.WebConsoleMode;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
-import dev.coordinator.server.config.RawSetting.EnvironmentSource;
-import dev.coordinator.server.config.ValueFormats.ClusterIdFormat;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,7 +31,7 @@ final class ConfigKeys {
     /** Filled by {@link ConfigKey#declare}. */
     private static final List<ConfigKey<?>> DECLARED = new ArrayList<>();
 
-    static final ValueFormat.ScalarFormat<String> NODE_ID_FORMAT = ValueFormats.id("A-Za-z0-9._-");
+    static final ScalarFormat<String> NODE_ID_FORMAT = ValueFormats.id("A-Za-z0-9._-");
 
     static final ConfigKey<String> NODE_ID = ConfigKey.required("node.id", NODE_ID_FORMAT)
             .declare("Which node of the cluster this is. Never reuse an id with an empty data directory.");

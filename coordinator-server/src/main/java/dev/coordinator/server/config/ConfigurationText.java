@@ -3,7 +3,6 @@ package dev.coordinator.server.config;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.RawSetting.ConfigFileSource;
 import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.util.HashMap;

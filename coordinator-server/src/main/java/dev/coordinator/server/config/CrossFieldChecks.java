@@ -20,7 +20,6 @@ import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_CERTIFICATE;
 import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_KEY;
 
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeListFormat.NodeList;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
-import dev.coordinator.server.lease.Change.ChangeKind;
 import java.net.URI;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;

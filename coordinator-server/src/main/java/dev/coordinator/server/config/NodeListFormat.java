@@ -2,7 +2,6 @@ package dev.coordinator.server.config;
 
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.ValueFormat.ListItemReader;
 import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,8 @@ package dev.coordinator.server.config;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import dev.coordinator.server.config.BoundedTextFile.UnreadableException;
+import dev.coordinator.common.io.BoundedTextFile;
+import dev.coordinator.common.io.BoundedTextFile.UnreadableException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,7 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
-import dev.coordinator.server.config.ValueFormat.ScalarFormat;
-import dev.coordinator.server.config.ValueFormat.TextOrListFormat;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,7 +13,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -181,41 +177,6 @@ final class ValueFormats {
         }
     }
 
-    /**
-     * Any id except the placeholder of the example. Two clusters that both kept it could mistake each other's nodes for
-     * their own.
-     */
-    record ClusterIdFormat(ValueFormat<String> id) implements ValueFormat<String> {
-
-        static final String PLACEHOLDER = "REPLACE-ME";
-
-        @Override
-        public Optional<String> parse(String key, YamlNode value, ConfigErrors configErrors) {
-            Optional<String> read = id.parse(key, value, configErrors);
-            Optional<String> refusal = read.flatMap(this::violation);
-            refusal.ifPresent(why -> configErrors.add(key, why));
-            return refusal.isPresent() ? Optional.empty() : read;
-        }
-
-        Optional<String> violation(String value) {
-            return value.equals(PLACEHOLDER)
-                    ? Optional.of(
-                            "is still the placeholder of the example; run `coordinator-server new-cluster-id` once,"
-                                    + " and set the id that it prints on every node")
-                    : Optional.empty();
-        }
-
-        @Override
-        public String limits() {
-            return id.limits();
-        }
-
-        @Override
-        public String write(String value) {
-            return id.write(value);
-        }
-    }
-
     /** List of host names as text: {@code console.example, coordinator.internal}, or {@code none}. */
     static final class HostNameList {
 
@@ -302,44 +263,6 @@ final class ValueFormats {
 
         private static String letters(int digit) {
             return ((digit & 4) == 0 ? "-" : "r") + ((digit & 2) == 0 ? "-" : "w") + ((digit & 1) == 0 ? "-" : "x");
-        }
-    }
-
-    /** Sizes in bytes as text: a whole number and one binary unit, {@code 64KiB}, {@code 8MiB}. */
-    static final class SizeText {
-
-        private static final Pattern SHAPE = Pattern.compile("(\\d{1,9})(B|KiB|MiB|GiB)");
-        private static final int KIB_SHIFT = 10;
-        private static final int MIB_SHIFT = 20;
-        private static final int GIB_SHIFT = 30;
-
-        private SizeText() {}
-
-        static Optional<Long> parse(String text) {
-            Matcher matcher = SHAPE.matcher(text);
-            if (!matcher.matches()) {
-                return Optional.empty();
-            }
-            long number = Long.parseLong(matcher.group(1));
-            return Optional.of(
-                    switch (matcher.group(2)) {
-                        case "B" -> number;
-                        case "KiB" -> number << KIB_SHIFT;
-                        case "MiB" -> number << MIB_SHIFT;
-                        default -> number << GIB_SHIFT;
-                    });
-        }
-
-        /** Uses the largest unit that is exact. */
-        static String write(long bytes) {
-            int zeros = Long.numberOfTrailingZeros(bytes);
-            if (bytes == 0 || zeros < KIB_SHIFT) {
-                return bytes + "B";
-            }
-            if (zeros < MIB_SHIFT) {
-                return (bytes >> KIB_SHIFT) + "KiB";
-            }
-            return zeros < GIB_SHIFT ? (bytes >> MIB_SHIFT) + "MiB" : (bytes >> GIB_SHIFT) + "GiB";
         }
     }
 }

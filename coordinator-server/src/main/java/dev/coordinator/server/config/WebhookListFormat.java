@@ -1,14 +1,9 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
-import dev.coordinator.server.config.ValueFormat.ListFormat;
-import dev.coordinator.server.config.ValueFormat.ListItemReader;
-import dev.coordinator.server.config.ValueFormat.ScalarFormat;
-import dev.coordinator.server.config.ValueFormat.TextOrListFormat;
 import dev.coordinator.server.config.YamlParser.YamlNode;
-import dev.coordinator.server.lease.Change.ChangeKind;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;

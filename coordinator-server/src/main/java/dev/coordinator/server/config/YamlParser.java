@@ -1,6 +1,6 @@
 package dev.coordinator.server.config;
 
-import dev.coordinator.server.config.ConfigErrors.QuotedText;
+import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

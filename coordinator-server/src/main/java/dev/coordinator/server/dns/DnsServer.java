@@ -1,17 +1,17 @@
 package dev.coordinator.server.dns;
 
+import dev.coordinator.common.net.ConnectionAcceptLimiter;
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.MemoryQuota;
+import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.net.ConnectionAcceptLimiter;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.gateway.net.MemoryQuota;
-import dev.coordinator.gateway.net.RemoteAddress;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult.Authenticated;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Permission;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
+import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;

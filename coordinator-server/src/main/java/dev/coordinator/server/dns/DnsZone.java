@@ -1,9 +1,9 @@
 package dev.coordinator.server.dns;
 
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.dns.DnsAnswer.ResourceRecord;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.InstanceAddress;
-import dev.coordinator.server.lease.PoolName;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package dev.coordinator.server.dns;
 
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.dns.DnsAnswer.ResourceRecord;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.lease.PoolView.InstanceView;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.util.NetUtil;
 import java.nio.ByteBuffer;

@@ -1,18 +1,18 @@
 package dev.coordinator.server.membership;
 
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.NodeChange;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.membership.ClusterMembershipService.RosterProposer;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.UpdateCallback;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

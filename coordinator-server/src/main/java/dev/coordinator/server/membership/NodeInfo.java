@@ -1,8 +1,8 @@
 package dev.coordinator.server.membership;
 
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.RulesVersion;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.util.Optional;
 

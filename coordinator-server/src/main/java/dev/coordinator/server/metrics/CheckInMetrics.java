@@ -1,6 +1,6 @@
 package dev.coordinator.server.metrics;
 
-import dev.coordinator.server.lease.Role;
+import dev.coordinator.lease.Role;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.metrics;
 
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.StateStatistics;
-import dev.coordinator.server.lease.StateStatistics.PoolStatistics;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.lease.StateStatistics.PoolStatistics;
 import dev.coordinator.server.metrics.MetricFactory.Point;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.snapshots.Unit;

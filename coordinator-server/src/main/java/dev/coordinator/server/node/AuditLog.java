@@ -2,7 +2,6 @@ package dev.coordinator.server.node;
 
 import ch.qos.logback.core.FileAppender;
 import dev.coordinator.server.api.Audit;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -5,7 +5,6 @@ import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.Restore.RestoredClusterId;
 import dev.coordinator.server.node.ServerCommand.ConfigurationOptions;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.RaftNodeConfig;

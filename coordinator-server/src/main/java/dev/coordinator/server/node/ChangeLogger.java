@@ -1,8 +1,8 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.InstanceId;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.server.replication.ChangeListener;
 import java.time.Instant;
 import java.util.List;

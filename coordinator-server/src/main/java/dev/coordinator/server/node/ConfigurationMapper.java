@@ -1,9 +1,9 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
-import dev.coordinator.gateway.http.GatewaySettings.TcpListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Maps the configuration to the settings of each part. */
-final class ConfigurationMapper {
+public final class ConfigurationMapper {
 
     private ConfigurationMapper() {}
 
@@ -35,7 +35,7 @@ final class ConfigurationMapper {
     }
 
     /** Without TLS, for commands that exchange no messages with other nodes. */
-    static RaftNodeConfig raft(NodeConfiguration configuration) {
+    public static RaftNodeConfig raft(NodeConfiguration configuration) {
         return raft(configuration, Optional.empty());
     }
 

@@ -1,6 +1,6 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
@@ -8,7 +8,6 @@ import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

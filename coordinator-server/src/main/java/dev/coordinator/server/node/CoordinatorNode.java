@@ -19,19 +19,18 @@ import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
-import dev.coordinator.server.node.LocalNodeStatus.NodeStatusCollector;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.RaftNode;
 import dev.coordinator.server.replication.CommandPipeline;
+import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.server.replication.Replica;
 import dev.coordinator.server.replication.ReplicaReader;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
-import dev.coordinator.server.replication.ReplicatedStateMachine.FailStop;
 import dev.coordinator.server.replication.Ticker;
 import dev.coordinator.server.signing.KeyRing;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
 import dev.coordinator.server.signing.TokenSigner;
 import java.io.IOException;
@@ -42,7 +41,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** A running node with all its parts. */
-final class CoordinatorNode implements AutoCloseable {
+public final class CoordinatorNode implements AutoCloseable {
 
     private final NodeExecutors threads;
     private final RaftNode log;
@@ -61,7 +60,7 @@ final class CoordinatorNode implements AutoCloseable {
      *
      * @throws IOException if the data directory is refused, the log can't be read or a port is in use; nothing is left running
      */
-    static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
+    public static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
         NodeExecutors threads = new NodeExecutors();
         try {
             return new NodeBuilder(configuration, threads, failStop).start();
@@ -77,7 +76,7 @@ final class CoordinatorNode implements AutoCloseable {
     }
 
     /** Port of HTTP; empty if it is off. */
-    OptionalInt httpPort() {
+    public OptionalInt httpPort() {
         return api.httpPort();
     }
 

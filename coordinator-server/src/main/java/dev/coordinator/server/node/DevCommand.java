@@ -1,6 +1,6 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
@@ -29,7 +29,7 @@ import picocli.CommandLine;
             "",
             "It runs the same code as in production, without replication."
         })
-final class DevCommand implements Callable<Integer> {
+public final class DevCommand implements Callable<Integer> {
 
     private static final String CLUSTER = "dev";
 
@@ -134,7 +134,7 @@ final class DevCommand implements Callable<Integer> {
     }
 
     /** Temporary folder that is deleted after use. */
-    record TemporaryFolder(Path path) {
+    public record TemporaryFolder(Path path) {
 
         private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
 
@@ -145,7 +145,7 @@ final class DevCommand implements Callable<Integer> {
         }
 
         /** Deletes it with its contents; logs a failure. Idempotent. */
-        void delete() {
+        public void delete() {
             try {
                 DurableFiles.deleteRecursively(path);
             } catch (IOException failed) {

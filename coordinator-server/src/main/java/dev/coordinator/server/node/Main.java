@@ -2,7 +2,6 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.backup.BackupFile.BackupException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.gateway.http.LocalRoute;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.StateStatistics;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.server.metrics.CheckInMetrics;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;

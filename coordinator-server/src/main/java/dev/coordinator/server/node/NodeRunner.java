@@ -4,19 +4,9 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
-import dev.coordinator.server.replication.ReplicatedStateMachine.FailStop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.unix.Socket;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -113,94 +103,6 @@ final class NodeRunner {
             afterwards.run();
             LOG.info("event=stopped node={}", configuration.node().id());
             stopped.countDown();
-        }
-    }
-
-    /** Halts the process at once. A broken node can't be trusted with a clean shutdown. */
-    static final class ProcessFailStop implements FailStop {
-
-        private static final Logger LOG = LoggerFactory.getLogger(ProcessFailStop.class);
-
-        private final AtomicBoolean stopped = new AtomicBoolean();
-
-        @Override
-        public void stop(String why, Throwable cause) {
-            if (stopped.compareAndSet(false, true)) {
-                LOG.error("event=fail-stop why=\"{}\" exit={}", why, ServerExitStatus.FAIL_STOP, cause);
-                Thread halt = new Thread(() -> Runtime.getRuntime().halt(ServerExitStatus.FAIL_STOP), "fail-stop");
-                halt.setDaemon(true);
-                halt.start();
-            }
-        }
-    }
-
-    /**
-     * Status messages to systemd: the node serves, and then regularly that this process runs.
-     *
-     * <p>The regular messages come from a thread that uses no disk, lock or network. So systemd restarts a frozen JVM, but
-     * not a node that waits for its disk or for an election.
-     */
-    static final class SystemdNotifier {
-
-        private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
-        private static final int MESSAGES_PER_LIMIT = 4;
-
-        private final Socket socket = Socket.newSocketDomainDgram();
-        private final byte[] address;
-
-        /** @param address path of the socket, or a name that begins with {@code @} */
-        private SystemdNotifier(String address) {
-            this.address = address.getBytes(StandardCharsets.UTF_8);
-            if (this.address[0] == '@') {
-                this.address[0] = 0;
-            }
-        }
-
-        /**
-         * Reports that the node serves. Does nothing if systemd didn't start this process with {@code Type=notify}.
-         *
-         * @param environment with {@code NOTIFY_SOCKET} and {@code WATCHDOG_USEC}
-         */
-        static void reportReady(Map<String, String> environment) {
-            String address = environment.getOrDefault("NOTIFY_SOCKET", "");
-            if (address.isEmpty()) {
-                return;
-            }
-            try {
-                Epoll.ensureAvailability();
-                SystemdNotifier systemd = new SystemdNotifier(address);
-                systemd.send("READY=1");
-                long limitMicros = Long.parseLong(environment.getOrDefault("WATCHDOG_USEC", "0"));
-                if (limitMicros > 0) {
-                    systemd.reportAlive(
-                            Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(limitMicros) / MESSAGES_PER_LIMIT));
-                }
-            } catch (IOException | UnsatisfiedLinkError failed) {
-                LOG.error("event=systemd-not-notified socket={} why=\"{}\"", address, failed.toString());
-            }
-        }
-
-        private void reportAlive(Duration interval) {
-            Thread thread = new Thread(
-                    () -> {
-                        while (true) {
-                            LockSupport.parkNanos(interval.toNanos());
-                            try {
-                                send("WATCHDOG=1");
-                            } catch (IOException retried) {
-                                // If this continues, systemd restarts the process.
-                            }
-                        }
-                    },
-                    "coordinator-watchdog");
-            thread.setDaemon(true);
-            thread.start();
-        }
-
-        private void send(String message) throws IOException {
-            byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
-            ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.length).put(bytes);
-            socket.sendToDomainSocket(buffer, 0, bytes.length, address);
         }
     }
 }

@@ -10,7 +10,6 @@ import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.RecoveredRoster.BackupSummaryText;
 import dev.coordinator.server.node.ServerCommand.ConfigurationOptions;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import dev.coordinator.server.raft.OfflineLogReader;
 import dev.coordinator.server.replication.LogReplayer;
 import java.io.BufferedReader;

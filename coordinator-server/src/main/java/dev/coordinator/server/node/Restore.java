@@ -1,13 +1,12 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.lease.CommandResult.Violation;
+import dev.coordinator.lease.Recovery;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
-import dev.coordinator.server.lease.CommandResult.Violation;
-import dev.coordinator.server.lease.Recovery;
-import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.node.ServerExitStatus.CommandException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

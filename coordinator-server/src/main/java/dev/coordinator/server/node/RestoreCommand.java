@@ -1,12 +1,12 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.lease.LeaseStateMachine.ClusterLimits;
-import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.node.BootstrapCommand.NewClusterCheck;
 import dev.coordinator.server.node.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.RecoveredRoster.BackupSummaryText;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.api.ApiServer.WarmupCall;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
+import dev.coordinator.server.api.WarmupCall;
+import dev.coordinator.server.tls.CertificateRoles;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;

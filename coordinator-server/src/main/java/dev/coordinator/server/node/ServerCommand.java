@@ -5,7 +5,6 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.node.NodeRunner.SystemdNotifier;
 import dev.coordinator.server.node.Restore.RestoreOptions;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -54,7 +53,7 @@ import picocli.CommandLine;
             "  70        stopped itself after a failure",
             "  137       killed, or out of memory"
         })
-final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand implements Callable<Integer> {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();

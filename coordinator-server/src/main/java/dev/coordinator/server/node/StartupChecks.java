@@ -1,7 +1,7 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.gateway.http.GatewaySettings.UnixListenAddress;
-import dev.coordinator.gateway.net.UnixSocketFile;
+import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration;

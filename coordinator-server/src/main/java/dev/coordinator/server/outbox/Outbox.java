@@ -1,8 +1,7 @@
 package dev.coordinator.server.outbox;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ChangeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

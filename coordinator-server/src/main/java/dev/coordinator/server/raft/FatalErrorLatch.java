@@ -1,6 +1,6 @@
 package dev.coordinator.server.raft;
 
-import dev.coordinator.server.replication.ReplicatedStateMachine.FailStop;
+import dev.coordinator.server.replication.FailStop;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Latch for a fatal error: set once and never reset. Once it is set the node applies no more entries. */

@@ -4,16 +4,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import dev.coordinator.server.tls.ListenerTls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.WALRecoveryMode;
 
 /** JRaft's configuration: durable, non-blocking, without JRaft's administration service, and with few threads. */
 final class JRaftConfig {
@@ -133,52 +127,6 @@ final class JRaftConfig {
 
         Optional<ListenerTls> tls() {
             return tls;
-        }
-    }
-
-    /**
-     * RocksDB options of the log.
-     *
-     * <p>A tail torn by a power cut is accepted: nothing in it was acknowledged. Damage before the tail is rejected, here
-     * and by {@link RocksDbFileVerifier}. With the default options one flipped byte silently dropped 251 of 501
-     * acknowledged entries.
-     */
-    static final class RocksDbTuning {
-
-        private static final long MIB = 1 << 20;
-        private static final long MEMTABLE_BYTES = 8 * MIB;
-        private static final int MEMTABLES = 2;
-        private static final long WAL_BYTES = 64 * MIB;
-        private static final long INFO_LOG_BYTES = MIB;
-        private static final int INFO_LOGS = 5;
-
-        private RocksDbTuning() {}
-
-        /** The options exist as long as the process; each log copies them. */
-        static void register() {
-            StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, database());
-            StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, columns());
-        }
-
-        private static DBOptions database() {
-            return StorageOptionsFactory.getDefaultRocksDBOptions()
-                    .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
-                    .setMaxTotalWalSize(WAL_BYTES)
-                    .setMaxBackgroundJobs(2)
-                    .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                    .setMaxLogFileSize(INFO_LOG_BYTES)
-                    .setKeepLogFileNum(INFO_LOGS)
-                    .setStatsDumpPeriodSec(0);
-        }
-
-        /** A log entry is rarely read again, and soon covered by a snapshot: small memtables suffice. */
-        private static ColumnFamilyOptions columns() {
-            return StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
-                    .setWriteBufferSize(MEMTABLE_BYTES)
-                    .setMaxWriteBufferNumber(MEMTABLES)
-                    .setMinWriteBufferNumberToMerge(1)
-                    .setTargetFileSizeBase(MEMTABLE_BYTES)
-                    .setMaxBytesForLevelBase(WAL_BYTES);
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
-import dev.coordinator.server.raft.JRaftConfig.RocksDbTuning;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.nio.file.Path;
 import java.security.Security;

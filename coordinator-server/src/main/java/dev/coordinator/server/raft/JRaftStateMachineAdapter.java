@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotChecksum;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogChecksumHistory;

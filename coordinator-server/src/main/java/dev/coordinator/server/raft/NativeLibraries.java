@@ -1,6 +1,6 @@
 package dev.coordinator.server.raft;
 
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,12 +1,12 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
-import dev.coordinator.gateway.net.FairQuota;
-import dev.coordinator.gateway.net.RateLimiter;
-import dev.coordinator.gateway.net.RemoteAddress;
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.RateLimiter;
+import dev.coordinator.common.net.RemoteAddress;
+import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,7 +2,7 @@ package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;

@@ -8,7 +8,7 @@ import ch.qos.logback.core.AppenderBase;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
-import dev.coordinator.server.replication.ReplicatedStateMachine.FailStop;
+import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.server.replication.codec.DecodingException;
 import java.io.EOFException;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.codahale.metrics.Clock;
 import com.codahale.metrics.SlidingTimeWindowArrayReservoir;
 import dev.coordinator.server.replication.LogMetrics;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
+import dev.coordinator.server.replication.WriteLatency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

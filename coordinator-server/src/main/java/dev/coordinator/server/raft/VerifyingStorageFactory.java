@@ -16,7 +16,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
+import dev.coordinator.server.replication.WriteLatency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

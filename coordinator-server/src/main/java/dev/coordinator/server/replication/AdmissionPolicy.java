@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
 
 /**
  * Limits on the commands that wait for the log.

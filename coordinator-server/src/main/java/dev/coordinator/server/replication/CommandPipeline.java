@@ -1,16 +1,15 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.CommandQueue.PendingCommand;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.InFlightBatch.SystemUpdates;
 import dev.coordinator.server.replication.PeerMessageHandler.ForwardStatus;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;

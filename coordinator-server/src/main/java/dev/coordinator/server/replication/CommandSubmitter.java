@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 
 /** Submits commands to the log, whichever node is the leader. Safe for use by any thread; never blocks. */
 @FunctionalInterface
@@ -47,32 +47,6 @@ public interface CommandSubmitter {
         void completed(long logIndex, CommandResult commandResult);
 
         /** This node received no result. */
-        void failed(CommandFailure commandFailure);
-    }
-
-    /**
-     * Callback for an update of the roster or of the signing keys. Exactly one method is called, once, on any thread; none
-     * may block or throw.
-     */
-    public interface UpdateCallback {
-
-        /** For updates without a waiting caller. */
-        UpdateCallback IGNORED = new UpdateCallback() {
-            @Override
-            public void applied(boolean inForce) {}
-
-            @Override
-            public void failed(CommandFailure commandFailure) {}
-        };
-
-        /**
-         * The update was committed by a quorum and applied here.
-         *
-         * @param inForce false for a roster that had no effect, because another change came first
-         */
-        void applied(boolean inForce);
-
-        /** The update was not appended, or its outcome is unknown. */
         void failed(CommandFailure commandFailure);
     }
 

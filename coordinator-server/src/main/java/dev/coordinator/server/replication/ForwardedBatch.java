@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.replication.CommandQueue.PendingCommand;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.codec.DecodingException;

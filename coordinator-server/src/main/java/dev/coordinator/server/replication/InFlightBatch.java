@@ -1,15 +1,14 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.LeaseStateMachine.RenewalListener;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.CommandQueue.PendingCommand;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.ReplicaListener.AppliedEntry;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;

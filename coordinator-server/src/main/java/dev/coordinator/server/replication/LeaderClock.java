@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import java.util.function.LongSupplier;
 
 /**

@@ -1,8 +1,7 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.LeaseStateMachine.RenewalListener;
-import java.time.Duration;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
 import java.util.List;
 
 /**
@@ -64,15 +63,4 @@ public interface LogMetrics extends RenewalListener {
      * unauthenticated connections.
      */
     default void connectionRejected() {}
-
-    /**
-     * Latency of recent writes to this node's log, until they reached the disk.
-     *
-     * @param window period that the figures cover
-     * @param count number of writes, including one that is still in progress
-     * @param median zero without writes
-     * @param p99 99th percentile; the maximum if there are fewer than 100 writes
-     * @param max maximum; a write in progress counts with its duration so far
-     */
-    record WriteLatency(Duration window, long count, Duration median, Duration p99, Duration max) {}
 }

@@ -1,8 +1,8 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.RosterHistory;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;

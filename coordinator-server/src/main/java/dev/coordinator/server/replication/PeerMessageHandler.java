@@ -1,12 +1,11 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.replication.CommandQueue.PendingCommand;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.replication.codec.DecodingException;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;

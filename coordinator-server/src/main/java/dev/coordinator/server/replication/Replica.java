@@ -1,13 +1,13 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine.IncrementalSnapshot;
+import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.LeaseStateMachine.IncrementalSnapshot;
-import dev.coordinator.server.lease.LeaseStateMachine.RenewalListener;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.ReplicaListener.AppliedEntry;
 import dev.coordinator.server.replication.ReplicaListener.Leadership;
@@ -18,7 +18,7 @@ import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

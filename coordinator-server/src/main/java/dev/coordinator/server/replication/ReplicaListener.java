@@ -1,10 +1,10 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.util.List;
 import java.util.Optional;

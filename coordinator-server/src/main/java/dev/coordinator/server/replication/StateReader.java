@@ -1,6 +1,6 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.function.Function;
 

@@ -1,6 +1,6 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.ClusterTime;
+import dev.coordinator.lease.ClusterTime;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;

@@ -1,15 +1,14 @@
 package dev.coordinator.server.signing;
 
 import com.google.common.hash.Hashing;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -194,36 +193,6 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
                     .hashString(canonical, StandardCharsets.US_ASCII)
                     .asBytes();
             return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-        }
-    }
-
-    /**
-     * Holder of the replicated public keys. Updated by the thread that applies the log. Thread-safe; never blocks.
-     */
-    public static final class PublicKeyHolder {
-
-        private volatile KeyRing ring = KeyRing.NONE;
-
-        /**
-         * Processes an applied log entry.
-         *
-         * @param nodes nodes of the cluster after the entry
-         * @param nodesChanged whether the entry changed the nodes
-         */
-        public void applied(Optional<KeyUpdate> update, Roster nodes, boolean nodesChanged, ClusterTime now) {
-            if (update.isPresent() || nodesChanged) {
-                KeyRing among = nodesChanged ? ring.retainMembers(nodes, now) : ring;
-                ring = update.map(each -> among.apply(each, now, nodes)).orElse(among);
-            }
-        }
-
-        /** Replaces the keys by those of a snapshot. */
-        public void restore(KeyRing snapshot) {
-            ring = snapshot;
-        }
-
-        public KeyRing ring() {
-            return ring;
         }
     }
 }

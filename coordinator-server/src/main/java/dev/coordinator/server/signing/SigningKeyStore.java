@@ -1,10 +1,9 @@
 package dev.coordinator.server.signing;
 
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
 import java.io.IOException;

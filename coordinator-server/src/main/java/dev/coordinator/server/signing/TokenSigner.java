@@ -1,9 +1,9 @@
 package dev.coordinator.server.signing;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.signing.SigningKeyStore.SigningKey;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.tls;
 
+import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;

@@ -75,13 +75,4 @@ public final class SubjectAlternativeNames {
             return List.of();
         }
     }
-
-    /** Roles that a certificate can grant, as URIs in its subject alternative names. */
-    public static final class CertificateRoles {
-
-        /** Access to the raft port of a node. {@code coordctl certs} adds it to certificates of nodes only. */
-        public static final String RAFT_PEER = "urn:coordinator:raft-peer";
-
-        private CertificateRoles() {}
-    }
 }

@@ -3,7 +3,6 @@ package dev.coordinator.server.tls;
 import dev.coordinator.server.config.NodeConfiguration.ApiTls;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeConfiguration.RaftTls;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package dev.coordinator.server.tls;
 
-import dev.coordinator.server.config.BoundedTextFile;
+import dev.coordinator.common.io.BoundedTextFile;
+import dev.coordinator.common.text.PemBlock;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.PemBlock;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import java.io.ByteArrayInputStream;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.watch;
 
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.watch.WatchHub.ChangeBuffer;
 import dev.coordinator.server.watch.WatchHub.ChangeBuffer.BufferedChange;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;

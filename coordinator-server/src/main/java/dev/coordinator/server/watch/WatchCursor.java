@@ -1,6 +1,6 @@
 package dev.coordinator.server.watch;
 
-import dev.coordinator.server.lease.Change.ChangeId;
+import dev.coordinator.lease.ChangeId;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package dev.coordinator.server.watch;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.PoolName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

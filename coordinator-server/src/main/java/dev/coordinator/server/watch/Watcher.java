@@ -1,8 +1,8 @@
 package dev.coordinator.server.watch;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.coordinator.server.webhook;
 
-import dev.coordinator.server.config.BoundedTextFile;
+import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.ReloadedFiles;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.webhook;
 
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
 import java.util.ArrayDeque;
 import java.util.Collection;

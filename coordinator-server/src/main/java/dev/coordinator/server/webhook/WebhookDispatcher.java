@@ -1,10 +1,10 @@
 package dev.coordinator.server.webhook;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.Change.ChangeKind;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
@@ -12,7 +12,6 @@ import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.PoolQueues.PoolQueue;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
-import dev.coordinator.server.webhook.WebhookTransport.WebhookClient;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.DeadLetter;

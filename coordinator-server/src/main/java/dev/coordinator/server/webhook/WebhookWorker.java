@@ -8,7 +8,6 @@ import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookDispatcher.WakeupTimer;
-import dev.coordinator.server.webhook.WebhookTransport.WebhookClient;
 import dev.coordinator.server.webhook.Webhooks.WebhookContext;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.coordinator.server.webhook;
 
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
-import dev.coordinator.server.lease.Change.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.WebhookName;

@@ -2,11 +2,10 @@ package dev.coordinator.gateway.http;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
-import dev.coordinator.gateway.http.GatewaySettings.TlsFrontend;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
-import dev.coordinator.gateway.net.MemoryQuota;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -5,7 +5,6 @@ import static dev.coordinator.server.fuzz.FuzzTarget.require;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.coordinator.gateway.http.HttpError.RequestRejectedException;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.ScheduleSwitchOverRequest;

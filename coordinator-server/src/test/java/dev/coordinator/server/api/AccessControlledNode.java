@@ -1,6 +1,6 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AccessMeter;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;

@@ -48,7 +48,7 @@ final class ApiErrorsReferenceTest {
     private static Set<String> reasons() {
         Set<String> reasons = new TreeSet<>();
         Stream.<Enum<?>[]>of(
-                        dev.coordinator.server.lease.CommandResult.RejectionReason.values(),
+                        dev.coordinator.lease.CommandResult.RejectionReason.values(),
                         AuthenticationFailure.CredentialProblem.values(),
                         CommandFailure.values(),
                         MembershipResult.MembershipRejection.values())

@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;

@@ -13,7 +13,7 @@ import com.google.protobuf.Value;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.LeaveRequest;

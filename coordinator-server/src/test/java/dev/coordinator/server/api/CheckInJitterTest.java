@@ -2,8 +2,8 @@ package dev.coordinator.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.server.api.CheckInProtoMapper.CheckInJitter;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package dev.coordinator.server.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.BenchmarkInstances;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.api.CheckInProtoMapper.CheckInJitter;
 import dev.coordinator.server.api.FieldViolations.Validated;
-import dev.coordinator.server.lease.BenchmarkInstances;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Renewal;

@@ -11,7 +11,7 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;

@@ -2,10 +2,10 @@ package dev.coordinator.server.api;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.FieldViolations.Validated;
-import dev.coordinator.server.api.QueryExecutor.ResultPage.PageRequest;
+import dev.coordinator.server.api.ResultPage.PageRequest;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.watch.WatchCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.rpc.Status;
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.v1.Candidate;
 import dev.coordinator.v1.CandidateVerdict;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.coordinator.gateway.net.EventLoops;
-import dev.coordinator.gateway.net.ListenerLimits;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
-import dev.coordinator.gateway.net.MemoryQuota;
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.ListPoolsRequest;

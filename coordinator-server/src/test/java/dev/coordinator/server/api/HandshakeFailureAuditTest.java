@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.tls.ClientTls;
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.tls.ListenerTls;

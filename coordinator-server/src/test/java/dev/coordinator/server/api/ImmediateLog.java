@@ -1,12 +1,12 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.server.replication.ChangeListener;
 import dev.coordinator.server.replication.CommandSubmitter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;

@@ -2,15 +2,15 @@ package dev.coordinator.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Change.Trigger;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.Requester;
 import dev.coordinator.v1.NudgeReason;
 import java.util.ArrayList;
 import java.util.List;

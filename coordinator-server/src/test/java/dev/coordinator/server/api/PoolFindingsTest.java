@@ -3,8 +3,9 @@ package dev.coordinator.server.api;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.v1.CheckInResponse;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Duration;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import dev.coordinator.gateway.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.api.CommandDispatcher.RequestRateLimiter;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import java.util.ArrayList;

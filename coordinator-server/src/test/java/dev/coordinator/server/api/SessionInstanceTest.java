@@ -2,11 +2,11 @@ package dev.coordinator.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.SessionInstances.SessionInstance;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

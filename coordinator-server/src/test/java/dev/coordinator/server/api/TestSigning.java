@@ -1,11 +1,11 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.api.StateAccess.SigningContext;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
 import dev.coordinator.server.signing.TokenSigner;
 import java.nio.file.Path;

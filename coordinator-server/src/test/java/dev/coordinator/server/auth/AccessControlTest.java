@@ -5,10 +5,9 @@ import static dev.coordinator.server.auth.AccessNode.known;
 import static dev.coordinator.server.auth.AccessNode.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.net.RateLimiter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,8 @@ import static dev.coordinator.server.auth.AccessNode.known;
 import static dev.coordinator.server.auth.AccessNode.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.gateway.net.RateLimiter;
+import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
-import dev.coordinator.server.auth.Permission.RequiredPermission;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Files;

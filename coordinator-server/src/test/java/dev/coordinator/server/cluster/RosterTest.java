@@ -3,10 +3,9 @@ package dev.coordinator.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
-import dev.coordinator.server.lease.Requester;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class LoggingSetupTest {
 
-    private static final String LOGGER = "dev.coordinator.server.lease.Pools";
+    private static final String LOGGER = "dev.coordinator.lease.Pools";
 
     @Test
     void textLineHasTimeLevelAndShortLoggerName() throws Exception {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.RawSetting.EnvironmentSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,9 +102,9 @@ final class SourcesTest {
     void variablesOfTheExampleClientsAndOfCoordctlRunAreIgnored() throws Exception {
         Set<String> variables = new TreeSet<>();
         for (Path file : List.of(
-                Path.of("../docs/clients/member.sh"),
+                Path.of("../clients/examples/member.sh"),
                 Path.of("../clients/python/coordinator/_member.py"),
-                Path.of("../docs/clients/systemd/coordinator-check-in"),
+                Path.of("../clients/examples/systemd/coordinator-check-in"),
                 Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/run/ProcessSpec.java"))) {
             Pattern.compile("COORDINATOR_[A-Z_]+")
                     .matcher(Files.readString(file))

@@ -2,8 +2,8 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.ValueFormats.SizeText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -2,8 +2,8 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
-import dev.coordinator.server.lease.Change.ChangeKind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

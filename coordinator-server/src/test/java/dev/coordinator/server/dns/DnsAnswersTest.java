@@ -3,12 +3,12 @@ package dev.coordinator.server.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -2,7 +2,7 @@ package dev.coordinator.server.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.gateway.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.testing.FreePorts;
 import java.io.DataInputStream;

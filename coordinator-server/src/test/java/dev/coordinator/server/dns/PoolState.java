@@ -1,16 +1,16 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.IncarnationId;
-import dev.coordinator.server.lease.InstanceAttributes;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import java.util.List;

@@ -5,6 +5,7 @@ import static dev.coordinator.server.membership.FakeVoterConfiguration.id;
 import static dev.coordinator.server.membership.FakeVoterConfiguration.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.NodeChange;
@@ -12,7 +13,6 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.Requester;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;

@@ -14,9 +14,9 @@ import java.nio.file.StandardOpenOption;
  * @param out what the command printed as its result
  * @param err what it printed as errors and warnings
  */
-record CommandRun(int status, String out, String err) {
+public record CommandRun(int status, String out, String err) {
 
-    static CommandRun of(String... arguments) {
+    public static CommandRun of(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = Main.commandLine()
@@ -27,19 +27,19 @@ record CommandRun(int status, String out, String err) {
     }
 
     /** Errors, then the result. */
-    String output() {
+    public String output() {
         return err + out;
     }
 
     /** Appends the output to a file, and returns the exit status. */
-    static int logged(Path log, String... arguments) throws IOException {
+    public static int logged(Path log, String... arguments) throws IOException {
         CommandRun run = of(arguments);
         Files.writeString(log, run.output(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         return run.status();
     }
 
     /** The id for a cluster that is restored from this backup. */
-    static String newClusterId(Path backup) {
+    public static String newClusterId(Path backup) {
         CommandRun run = of("new-cluster-id", "--restore", backup.toString());
         if (run.status() != ServerExitStatus.OK) {
             throw new AssertionError(run.output());

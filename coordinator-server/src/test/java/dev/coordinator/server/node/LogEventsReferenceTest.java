@@ -2,8 +2,8 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.GeneratedPart;
-import dev.coordinator.server.lease.Change.ChangeKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 final class LogEventsReferenceTest {
 
     /** Sources of the node, and of the gateway that serves HTTP for it. */
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src", "main", "java"), Path.of("..", "coordinator-gateway", "src", "main", "java"));
+    private static final List<Path> SOURCES = List.of(
+            Path.of("src", "main", "java"),
+            Path.of("..", "coordinator-common", "src", "main", "java"),
+            Path.of("..", "coordinator-gateway", "src", "main", "java"));
 
     private static final Pattern EVENT = Pattern.compile("\"event=([a-z][a-z-]*)");
     private static final Pattern CALL = Pattern.compile("LOG\\s*\\.(trace|debug|info|warn|error)\\(\\s*(\"event=)?");

@@ -2,10 +2,10 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.LeaseStateMachine;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.raft.RaftNodeConfig;

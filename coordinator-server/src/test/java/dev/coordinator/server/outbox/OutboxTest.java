@@ -2,14 +2,13 @@ package dev.coordinator.server.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Change.Trigger;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.Collections;

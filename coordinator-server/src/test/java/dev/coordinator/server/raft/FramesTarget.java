@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
 import io.netty.buffer.ByteBuf;

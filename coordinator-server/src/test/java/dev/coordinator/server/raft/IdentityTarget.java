@@ -2,7 +2,7 @@ package dev.coordinator.server.raft;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
-import dev.coordinator.gateway.io.DurableFiles;
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;

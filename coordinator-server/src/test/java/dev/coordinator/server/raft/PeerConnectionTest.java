@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
 import io.netty.buffer.ByteBuf;

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.Message;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.raft.PeerRpc.PeerFrameCodec;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.PeerServer.PeerHostVerifier;

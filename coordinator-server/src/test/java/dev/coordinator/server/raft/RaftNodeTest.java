@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
+import dev.coordinator.server.replication.WriteLatency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
+import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.ListenerTls;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
-import dev.coordinator.server.replication.LogMetrics.WriteLatency;
+import dev.coordinator.server.replication.WriteLatency;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

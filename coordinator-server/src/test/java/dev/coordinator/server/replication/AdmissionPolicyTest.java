@@ -3,11 +3,11 @@ package dev.coordinator.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
-import dev.coordinator.server.lease.Requester;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.SettingsOverrides;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

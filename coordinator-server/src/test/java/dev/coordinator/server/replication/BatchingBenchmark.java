@@ -1,9 +1,9 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.BenchmarkInstances;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.BenchmarkInstances;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;

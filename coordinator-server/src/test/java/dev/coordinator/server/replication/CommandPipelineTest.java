@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceAttributes;
-import dev.coordinator.server.lease.InstanceAttributes.Info;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LeaderRoute.InFlightBatches;

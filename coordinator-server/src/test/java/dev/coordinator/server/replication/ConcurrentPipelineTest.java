@@ -2,12 +2,12 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -17,7 +17,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

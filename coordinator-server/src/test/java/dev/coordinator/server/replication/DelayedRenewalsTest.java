@@ -2,9 +2,9 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.RenewalHandle;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.codec.LogEntryCodec;

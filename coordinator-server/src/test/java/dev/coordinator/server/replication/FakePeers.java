@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Command;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.Command;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
 import java.time.Duration;

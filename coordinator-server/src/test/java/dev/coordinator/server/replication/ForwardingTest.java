@@ -2,12 +2,12 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseEpoch;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicaListener.Leadership;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;

@@ -2,10 +2,9 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.CommandSubmitter.UpdateCallback;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;

@@ -2,7 +2,7 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.ClusterTime;
+import dev.coordinator.lease.ClusterTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;

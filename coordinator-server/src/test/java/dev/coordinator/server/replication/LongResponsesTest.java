@@ -2,10 +2,10 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceAttributes;
-import dev.coordinator.server.lease.InstanceAttributes.Info;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;

@@ -2,9 +2,9 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Change.ChangeId;
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.QueuedEvent;
 import dev.coordinator.server.outbox.Outbox.WebhookName;

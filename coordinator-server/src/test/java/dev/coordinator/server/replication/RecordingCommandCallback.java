@@ -1,6 +1,6 @@
 package dev.coordinator.server.replication;
 
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.ArrayList;

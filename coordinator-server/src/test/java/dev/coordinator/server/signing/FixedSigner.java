@@ -1,8 +1,8 @@
 package dev.coordinator.server.signing;
 
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
 import dev.coordinator.server.signing.SigningKeyStore.SigningKey;
 import dev.coordinator.server.signing.TokenSigner.FencingClaims;

@@ -2,13 +2,13 @@ package dev.coordinator.server.signing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;

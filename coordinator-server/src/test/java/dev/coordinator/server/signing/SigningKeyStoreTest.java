@@ -2,12 +2,11 @@ package dev.coordinator.server.signing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
 import dev.coordinator.server.signing.SigningKeyStore.SigningKey;
 import java.io.IOException;

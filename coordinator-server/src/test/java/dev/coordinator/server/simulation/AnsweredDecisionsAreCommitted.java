@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 
 /** S4: a decision is committed and applied before it is answered, and the response equals the result in the log. */
 final class AnsweredDecisionsAreCommitted implements Rule {

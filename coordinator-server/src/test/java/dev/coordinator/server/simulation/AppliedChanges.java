@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
+import dev.coordinator.lease.Change;
 import java.util.List;
 
 /** Changes that a node applied. */

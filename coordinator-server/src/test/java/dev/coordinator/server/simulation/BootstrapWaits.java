@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.StateSnapshot.Liveness;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.Liveness;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /** Before its first grant, a pool waits for {@code min_candidates} or until {@code bootstrap_wait} has passed. */
 final class BootstrapWaits implements LogInvariant {

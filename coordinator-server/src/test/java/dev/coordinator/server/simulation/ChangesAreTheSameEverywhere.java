@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.replication.ChangeListener;
 import java.util.List;
 

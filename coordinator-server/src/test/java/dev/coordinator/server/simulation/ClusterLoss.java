@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult.Violation;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.Recovery;
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.CommandResult.Violation;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.Recovery;
+import dev.coordinator.lease.StateSnapshot;
 import java.util.List;
 
 /**

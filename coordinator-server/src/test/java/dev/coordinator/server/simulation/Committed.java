@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.LogEntry;
 import java.util.List;
 

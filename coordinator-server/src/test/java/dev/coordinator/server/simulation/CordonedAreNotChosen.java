@@ -1,13 +1,13 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
 import java.util.HashMap;
 import java.util.Map;
 

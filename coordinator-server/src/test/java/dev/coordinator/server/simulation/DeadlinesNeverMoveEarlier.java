@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /** S5†: the deadline of a lease never moves earlier, and later only by a check-in of its holder (S6). */
 final class DeadlinesNeverMoveEarlier implements LogInvariant {

@@ -1,9 +1,9 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import java.util.HashSet;
 import java.util.Set;
 

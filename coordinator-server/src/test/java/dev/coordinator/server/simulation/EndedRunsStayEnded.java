@@ -1,9 +1,9 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

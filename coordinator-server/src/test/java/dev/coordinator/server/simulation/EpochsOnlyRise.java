@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
 
 /**
  * S2: each granted epoch is above all earlier ones, also above those of the clusters from which this one was recovered,

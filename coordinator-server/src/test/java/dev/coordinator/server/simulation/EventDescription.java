@@ -1,13 +1,13 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /** Formatter of commands, results and changes as sentences. */
 final class EventDescription {

@@ -1,13 +1,13 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.RejectionReason;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

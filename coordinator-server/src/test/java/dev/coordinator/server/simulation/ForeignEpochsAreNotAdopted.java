@@ -1,9 +1,9 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.LeaseState;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.LeaseState;
 
 /** A reported epoch that isn't the instance's own is never returned to it. */
 final class ForeignEpochsAreNotAdopted implements LogInvariant {

@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.CommandResult;
 import java.util.HashMap;
 import java.util.Map;
 

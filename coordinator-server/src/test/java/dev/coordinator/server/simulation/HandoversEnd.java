@@ -1,12 +1,12 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.Role.RoleReason;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 

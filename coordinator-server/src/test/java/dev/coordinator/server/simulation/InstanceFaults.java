@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolName;
 import java.util.List;
 import java.util.Optional;
 

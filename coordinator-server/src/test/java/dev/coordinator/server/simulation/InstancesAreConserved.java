@@ -1,11 +1,11 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.RenewalHandle;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.ClusterTime;
+import dev.coordinator.lease.ClusterTime;
 
 /** No deadline that has passed is left unprocessed. Otherwise the ticker would tick in vain, or never. */
 final class NoDeadlineIsMissed implements LogInvariant {

@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
  * S7: a pool that is not paused is not left vacant while it has a candidate that is on time, and the designated

@@ -1,16 +1,16 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.Role;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.Role;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine.ClusterLimits;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.Liveness;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Liveness;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /** A designated instance is electable, not cordoned, live, and at most half an interval late. */
 final class OnlyCandidatesOnTimeAreChosen implements LogInvariant {

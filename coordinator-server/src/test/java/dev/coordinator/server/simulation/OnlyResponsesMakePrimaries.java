@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Role.RoleReason;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.RoleReason;
 import java.util.Optional;
 
 /** S3: an epoch is granted exactly when the response to a check-in contains it. */

@@ -1,14 +1,14 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.IncarnationId;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
-import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.lease.StateSnapshot.Eviction;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Eviction;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

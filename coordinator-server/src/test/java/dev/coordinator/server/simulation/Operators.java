@@ -1,11 +1,11 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.Operation;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.RulesVersion;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
  * A lease expires exactly when the timestamp has reached its deadline. Deadlines are processed before the commands of

@@ -1,11 +1,11 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.Optional;
 
 /** In a paused pool, only the last primary, by id, and an operator's choice are designated or granted the lease. */

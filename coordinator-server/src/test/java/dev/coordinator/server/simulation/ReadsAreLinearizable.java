@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.lease.PoolView;
 import java.util.List;
 
 /**

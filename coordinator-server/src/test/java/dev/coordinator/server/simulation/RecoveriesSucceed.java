@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult.Violation;
+import dev.coordinator.lease.CommandResult.Violation;
 import java.util.List;
 
 /** A recovery that is rejected names the reason, and succeeds once the reason is corrected. */

@@ -1,14 +1,14 @@
 package dev.coordinator.server.simulation;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.RosterHistory;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseStateMachine;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

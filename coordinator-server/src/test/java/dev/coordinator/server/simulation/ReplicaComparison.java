@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

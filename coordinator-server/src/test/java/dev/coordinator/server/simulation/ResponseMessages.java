@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.Role.RoleReason;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.Successor;

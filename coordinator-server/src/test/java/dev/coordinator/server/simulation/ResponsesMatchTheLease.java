@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.Optional;
 
 /**

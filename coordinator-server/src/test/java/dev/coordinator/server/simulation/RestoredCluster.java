@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot;
 
 /**
  * Recovery of a lost cluster, as the invariants see it.

@@ -1,6 +1,6 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.PoolName;
 import java.util.function.Supplier;
 
 /**

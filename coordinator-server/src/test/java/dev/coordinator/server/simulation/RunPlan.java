@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.LeaseStateMachine.ClusterLimits;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.SettingsOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.StateSnapshot.ChallengedIncarnation;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.Liveness;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.ChallengedIncarnation;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Liveness;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
  * A registered instance is taken over by another run only if that run repeats its nonce or certifies the current run

@@ -1,14 +1,14 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.Command.ReportedEpoch;
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.IncarnationId;
-import dev.coordinator.server.lease.InstanceAttributes;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.Role;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Role;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.List;
 import java.util.Optional;

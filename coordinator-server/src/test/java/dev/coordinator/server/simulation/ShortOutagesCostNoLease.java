@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolSettings;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSettings;
 import java.util.List;
 import java.util.Optional;
 

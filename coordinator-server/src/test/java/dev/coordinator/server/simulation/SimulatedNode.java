@@ -1,11 +1,11 @@
 package dev.coordinator.server.simulation;
 
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.LeaseStateMachine;
-import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.AdmissionPolicy;
 import dev.coordinator.server.replication.CommandPipeline;
@@ -18,7 +18,7 @@ import dev.coordinator.server.replication.ReplicaReader;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Ticker;
-import dev.coordinator.server.signing.KeyRing.PublicKeyHolder;
+import dev.coordinator.server.signing.PublicKeyHolder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

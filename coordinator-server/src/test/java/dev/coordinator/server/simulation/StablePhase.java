@@ -1,9 +1,9 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.StateSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.Role.RoleReason;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.IncarnationId;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.IncarnationId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.InstanceSnapshot;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.coordinator.server.tls;
 
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

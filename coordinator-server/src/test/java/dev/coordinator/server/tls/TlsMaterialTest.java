@@ -3,11 +3,10 @@ package dev.coordinator.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.coordinator.server.config.BoundedTextFile;
+import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.tls.SubjectAlternativeNames.CertificateRoles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

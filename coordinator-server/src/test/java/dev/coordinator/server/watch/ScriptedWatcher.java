@@ -3,8 +3,8 @@ package dev.coordinator.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.PoolView;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.watch.Watcher.WatchMessage;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.coordinator.server.webhook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api.backup;
 
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.StateSnapshot;
 
 /** State of a cluster after one log entry, with its metadata. */
 public record Backup(BackupMetadata metadata, StateSnapshot snapshot) {

@@ -2,19 +2,19 @@ package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.journal.v1.Candidate;
 import dev.coordinator.journal.v1.Change;
-import dev.coordinator.server.lease.Change.ChangeCause;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.Change.RankedCandidate.Verdict;
-import dev.coordinator.server.lease.Change.Trigger;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.PoolName;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.RankedCandidate.Verdict;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 
 /** Changes of a pool, with what triggered them ↔ protobuf messages. */
 final class ChangeCodec {
 
     private ChangeCodec() {}
 
-    static Change encode(dev.coordinator.server.lease.Change change) {
+    static Change encode(dev.coordinator.lease.Change change) {
         Change.Builder out = Change.newBuilder()
                 .setKind(CodecSupport.ordinal(change.kind()))
                 .setTrigger(encode(change.trigger()))
@@ -32,8 +32,8 @@ final class ChangeCodec {
         return out.build();
     }
 
-    static dev.coordinator.server.lease.Change decode(PoolName pool, Change in) {
-        return new dev.coordinator.server.lease.Change(
+    static dev.coordinator.lease.Change decode(PoolName pool, Change in) {
+        return new dev.coordinator.lease.Change(
                 pool,
                 CodecSupport.enumConstant(ChangeKind.values(), in.getKind()),
                 decode(in.getTrigger()),
@@ -46,7 +46,7 @@ final class ChangeCodec {
                 in.getScheduledWallMs(),
                 CodecSupport.decodeList(
                         in.getCandidatesList(),
-                        candidate -> new dev.coordinator.server.lease.Change.RankedCandidate(
+                        candidate -> new dev.coordinator.lease.Change.RankedCandidate(
                                 InstanceId.of(candidate.getInstanceId()),
                                 CodecSupport.enumConstant(Verdict.values(), candidate.getVerdict()))));
     }

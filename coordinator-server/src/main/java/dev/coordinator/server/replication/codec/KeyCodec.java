@@ -2,8 +2,8 @@ package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.journal.v1.ImageHeader;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.lease.ClusterTime;
 import dev.coordinator.server.signing.KeyRing;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;

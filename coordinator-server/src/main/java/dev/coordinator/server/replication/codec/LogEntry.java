@@ -1,9 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.server.cluster.RosterUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,12 @@ package dev.coordinator.server.replication.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.journal.v1.Entry;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.NodeChange;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
+import dev.coordinator.server.cluster.RosterUpdate;
 
 /** Log entries ↔ bytes. */
 public final class LogEntryCodec {

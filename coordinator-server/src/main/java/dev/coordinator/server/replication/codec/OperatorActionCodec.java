@@ -1,12 +1,12 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.IncarnationId;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.Requester;
-import dev.coordinator.server.lease.StateSnapshot.Eviction;
-import dev.coordinator.server.lease.StateSnapshot.ScheduledSwitchover;
-import dev.coordinator.server.lease.StateSnapshot.Suspension;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Eviction;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.ScheduledSwitchover;
+import dev.coordinator.lease.Suspension;
 import java.util.function.Consumer;
 
 /**

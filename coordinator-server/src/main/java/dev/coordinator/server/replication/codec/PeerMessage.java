@@ -1,8 +1,8 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.CommandResult;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
 import java.util.List;
 

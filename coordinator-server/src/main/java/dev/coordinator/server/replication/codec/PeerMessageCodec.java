@@ -5,9 +5,8 @@ import dev.coordinator.journal.v1.Announcement;
 import dev.coordinator.journal.v1.FetchOutcomes;
 import dev.coordinator.journal.v1.Forward;
 import dev.coordinator.journal.v1.PoolChange;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.PoolName;
 import java.util.List;
 
 /** Messages between nodes ↔ bytes. */

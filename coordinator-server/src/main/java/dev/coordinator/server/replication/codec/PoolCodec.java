@@ -8,15 +8,15 @@ import dev.coordinator.journal.v1.Held;
 import dev.coordinator.journal.v1.PoolState;
 import dev.coordinator.journal.v1.Quiet;
 import dev.coordinator.journal.v1.Vacant;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.IncarnationId;
-import dev.coordinator.server.lease.InstanceId;
-import dev.coordinator.server.lease.LeaseEpoch;
-import dev.coordinator.server.lease.LeaseState;
-import dev.coordinator.server.lease.LeaseState.DrainCause;
-import dev.coordinator.server.lease.LeaseState.LeaseGrant;
-import dev.coordinator.server.lease.PoolName;
-import dev.coordinator.server.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.LeaseState.DrainCause;
+import dev.coordinator.lease.LeaseState.LeaseGrant;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.Optional;
 
 /** Pools ↔ the messages of a snapshot. */

@@ -3,17 +3,17 @@ package dev.coordinator.server.replication.codec;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.journal.v1.ImageHeader;
 import dev.coordinator.journal.v1.RecordedNodeChange;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeChange;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
-import dev.coordinator.server.cluster.Roster.RosterUpdate;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
+import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
-import dev.coordinator.server.lease.Requester;
 import java.util.Optional;
 
 /** Nodes of the cluster ↔ protobuf messages. */

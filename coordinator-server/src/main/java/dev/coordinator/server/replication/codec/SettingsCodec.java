@@ -1,8 +1,8 @@
 package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.journal.v1.Settings;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.PoolSettings.SettingsOverrides;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.SettingsOverrides;
 import java.util.Optional;
 import java.util.OptionalInt;
 

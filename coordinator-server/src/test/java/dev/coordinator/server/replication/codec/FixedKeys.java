@@ -1,11 +1,11 @@
 package dev.coordinator.server.replication.codec;
 
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.StateSnapshot;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import dev.coordinator.server.signing.KeyRing;

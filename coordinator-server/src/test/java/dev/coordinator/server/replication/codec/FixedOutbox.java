@@ -1,14 +1,14 @@
 package dev.coordinator.server.replication.codec;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.RosterHistory;
-import dev.coordinator.server.lease.Change;
-import dev.coordinator.server.lease.Change.ChangeId;
-import dev.coordinator.server.lease.Change.ChangeKind;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.server.lease.StateSnapshot;
 import dev.coordinator.server.outbox.DeliveryProgress;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;

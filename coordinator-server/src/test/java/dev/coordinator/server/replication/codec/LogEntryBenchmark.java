@@ -1,9 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.BenchmarkInstances;
-import dev.coordinator.server.lease.ClusterTime;
-import dev.coordinator.server.lease.Command;
-import dev.coordinator.server.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.BenchmarkInstances;
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;

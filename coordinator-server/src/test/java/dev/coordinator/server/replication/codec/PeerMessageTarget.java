@@ -2,8 +2,8 @@ package dev.coordinator.server.replication.codec;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.lease.PoolName;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.util.List;
 import java.util.stream.LongStream;

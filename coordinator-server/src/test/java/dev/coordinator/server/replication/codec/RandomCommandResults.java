@@ -1,14 +1,14 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.CommandResult;
-import dev.coordinator.server.lease.CommandResult.LeaseValidity;
-import dev.coordinator.server.lease.CommandResult.NextCheckIn;
-import dev.coordinator.server.lease.CommandResult.RejectionReason;
-import dev.coordinator.server.lease.CommandResult.Violation;
-import dev.coordinator.server.lease.PoolSettings;
-import dev.coordinator.server.lease.PoolView.PrimaryView;
-import dev.coordinator.server.lease.Role;
-import dev.coordinator.server.lease.Role.RoleReason;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.CommandResult.LeaseValidity;
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.CommandResult.Violation;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.PoolView.PrimaryView;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.Change.ChangeId;
+import dev.coordinator.lease.ChangeId;
 import dev.coordinator.server.outbox.DeliveryProgress;
-import dev.coordinator.server.outbox.DeliveryProgress.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;

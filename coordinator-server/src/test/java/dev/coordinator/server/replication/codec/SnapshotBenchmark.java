@@ -1,7 +1,7 @@
 package dev.coordinator.server.replication.codec;
 
-import dev.coordinator.server.lease.BenchmarkInstances;
-import dev.coordinator.server.lease.StateSnapshot;
+import dev.coordinator.lease.BenchmarkInstances;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

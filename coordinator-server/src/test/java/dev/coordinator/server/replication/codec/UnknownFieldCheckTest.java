@@ -10,7 +10,6 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.coordinator.journal.v1.Entry;
 import dev.coordinator.journal.v1.PeerMessage;
 import dev.coordinator.journal.v1.PoolState;
-import dev.coordinator.server.replication.codec.CodecSupport.UnknownFieldCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,0 +1,85 @@
+package dev.coordinator.cli.cluster;
+
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.Table;
+import dev.coordinator.cli.text.Table.Cell;
+import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.v1.ListenerCertificate;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "status",
+        description = {
+            "Show warnings and the status of every node.",
+            "",
+            "Per node: log position, lag behind the leader, clock, disk space and latency, and",
+            "sessions. With TLS also the certificates that the nodes present.",
+        },
+        footer = {
+            "",
+            "  coordctl cluster status",
+            "",
+            "'coordctl status' is the short form.",
+            "",
+            "Exit status: 0 if a majority of the voters follows one leader, 4 if not, 1 if nodes",
+            "of different clusters respond. Warnings don't change it.",
+        })
+public final class ClusterStatusCommand extends CliCommand {
+
+    @Override
+    public Integer call() {
+        return StatusCommand.report(context, this::lines);
+    }
+
+    private List<String> lines(ClusterStatus clusterStatus, QuorumStatus quorum) {
+        long now = System.currentTimeMillis();
+        List<String> lines = new ArrayList<>();
+        ClusterWarnings.of(clusterStatus, quorum, now)
+                .forEach(warning -> lines.addAll(warning.lines(context.layout())));
+        if (!lines.isEmpty()) {
+            lines.add("");
+        }
+        lines.addAll(NodeTable.health(clusterStatus, context.wide()).lines(context.layout()));
+        Table certificates = certificates(clusterStatus, now);
+        if (!certificates.isEmpty()) {
+            lines.add("");
+            lines.addAll(certificates.lines(context.layout()));
+        }
+        return lines;
+    }
+
+    /** The certificates that the nodes' listeners present. */
+    private static Table certificates(ClusterStatus clusterStatus, long nowMillis) {
+        record NodeCertificate(String node, ListenerCertificate certificate) {}
+        return new Columns<NodeCertificate>()
+                .add("NODE", NodeCertificate::node)
+                .add("LISTENER", each -> each.certificate().getListener())
+                .add("SUBJECT", each -> each.certificate().getSubject())
+                .add("NAMES", each -> String.join(" ", each.certificate().getSubjectAltNamesList()))
+                .add("EXPIRES", each -> expiry(each.certificate().getNotAfterMs() - nowMillis))
+                .add("LOADED", each -> loaded(each.certificate(), nowMillis))
+                .of(clusterStatus.nodes().stream()
+                        .flatMap(node -> node.status().stream())
+                        .flatMap(status -> status.getCertificatesList().stream()
+                                .map(certificate -> new NodeCertificate(status.getNodeId(), certificate)))
+                        .toList());
+    }
+
+    private static Cell expiry(long leftMillis) {
+        if (leftMillis <= 0) {
+            return new Cell("expired", Style.BAD);
+        }
+        boolean isSoon = leftMillis < ClusterWarnings.EXPIRY_WARNING.toMillis();
+        return new Cell(HumanDuration.rough(leftMillis), isSoon ? Style.WARNING : Style.PLAIN);
+    }
+
+    private static Cell loaded(ListenerCertificate certificate, long nowMillis) {
+        return certificate.getReloadFailedMs() > 0
+                ? new Cell("reload failed", Style.BAD)
+                : Cell.of(HumanDuration.rough(Math.max(0, nowMillis - certificate.getLoadedMs())) + " ago");
+    }
+}

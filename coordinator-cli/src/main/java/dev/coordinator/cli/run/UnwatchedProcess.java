@@ -1,0 +1,28 @@
+package dev.coordinator.cli.run;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Process in its own session and process group, without a watchdog: for commands that may outlive the lease. */
+final class UnwatchedProcess {
+
+    private UnwatchedProcess() {}
+
+    static Process start(ProcessSpec spec, ProcessBuilder.Redirect output) throws IOException {
+        List<String> command = new ArrayList<>(List.of("setsid"));
+        command.addAll(spec.command());
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(output).redirectError(output);
+        InheritedProcessState.restoreLocale(builder.environment());
+        builder.environment().putAll(spec.environment());
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    /** Kills the process and its process group. */
+    static void kill(Process process) {
+        Watchdog.signalDirectly(process.pid(), "KILL");
+    }
+}

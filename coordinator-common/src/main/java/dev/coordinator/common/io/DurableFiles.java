@@ -1,0 +1,123 @@
+package dev.coordinator.common.io;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * File operations that are durable: they survive a power cut. Small text files that a person can read have a last line
+ * with the CRC-32C of all lines before it.
+ */
+public final class DurableFiles {
+
+    private static final String OWNER_ONLY = "rw-------";
+    private static final String CHECKSUM = "crc32c=";
+
+    private DurableFiles() {}
+
+    /** Writes a file atomically: after a crash it has either the old or the new content. */
+    public static void writeAtomically(Path file, byte[] content) throws IOException {
+        replace(file, writeBeside(file, content));
+    }
+
+    /**
+     * As above, for a file with secrets or for other users. Until it is complete, only its owner can read it.
+     *
+     * @param permissions for example {@code rw-r-----}; the umask has no effect on those of other users
+     */
+    public static void writeAtomically(Path file, byte[] content, String permissions) throws IOException {
+        Path unfinished = writeBeside(
+                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+        // Only if necessary, because some file systems refuse it.
+        if (!permissions.equals(OWNER_ONLY)) {
+            Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(permissions));
+        }
+        replace(file, unfinished);
+    }
+
+    private static Path writeBeside(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(unfinished);
+        try (FileChannel channel = FileChannel.open(
+                unfinished, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+            ByteBuffer rest = ByteBuffer.wrap(content);
+            while (rest.hasRemaining()) {
+                channel.write(rest);
+            }
+            channel.force(true);
+        }
+        return unfinished;
+    }
+
+    /** Gives a written and synced file its final name. */
+    public static void replace(Path file, Path unfinished) throws IOException {
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        syncParent(file);
+    }
+
+    /** Makes the names in a directory durable, which syncing its files does not. */
+    public static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Deletes a file, or a directory with its content, if it exists. */
+    public static void deleteRecursively(Path root) throws IOException {
+        if (Files.exists(root)) {
+            try (Stream<Path> all = Files.walk(root)) {
+                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(each);
+                }
+            }
+        }
+    }
+
+    public static void syncParent(Path file) throws IOException {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent != null) {
+            syncDirectory(parent);
+        }
+    }
+
+    /** Writes a text file atomically, with a checksum. */
+    public static void writeText(Path file, String lines) throws IOException {
+        writeAtomically(file, withChecksum(lines).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Reads the lines of a text file without the checksum; empty if they are damaged. */
+    public static Optional<String> readText(Path file) throws IOException {
+        return verify(Files.readString(file, StandardCharsets.ISO_8859_1));
+    }
+
+    /** Appends the checksum to lines that each end with a line break. */
+    public static String withChecksum(String lines) {
+        return lines + CHECKSUM + checksum(lines) + "\n";
+    }
+
+    /** The lines without the checksum; empty if they are damaged. */
+    public static Optional<String> verify(String text) {
+        int end = text.lastIndexOf(CHECKSUM);
+        return end >= 0 && withChecksum(text.substring(0, end)).equals(text)
+                ? Optional.of(text.substring(0, end))
+                : Optional.empty();
+    }
+
+    private static String checksum(String lines) {
+        CRC32C crc = new CRC32C();
+        crc.update(lines.getBytes(StandardCharsets.UTF_8));
+        return String.format("%08x", crc.getValue());
+    }
+}

@@ -1,0 +1,82 @@
+package dev.coordinator.common.net;
+
+import dev.coordinator.common.net.ListenerLimits.HandshakeFailureListener;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import javax.net.ssl.SSLException;
+
+/**
+ * Limiter of accepted connections. It counts a connection before the first byte is read, so it also counts those that
+ * never complete the TLS handshake or send nothing. It closes connections above its limit without a response. That
+ * limit is somewhat higher than the limit of the server behind it, which rejects connections with a reason.
+ */
+@ChannelHandler.Sharable
+public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter {
+
+    private static final Logger LOG = System.getLogger(ConnectionAcceptLimiter.class.getName());
+    private static final int EXTRA_CONNECTIONS = 64;
+
+    private final String listener;
+    private final FairQuota quota;
+    private final LimitMeter meter;
+    private final HandshakeFailureListener handshakeFailures;
+    private final RateLimiter logLimiter = RateLimiter.ofLogLines();
+
+    /**
+     * @param protocol server behind it: grpc or http
+     * @param max connections that the server accepts
+     */
+    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits) {
+        this.listener = protocol;
+        this.quota = new FairQuota(max + max / 4 + EXTRA_CONNECTIONS);
+        this.meter = listenerLimits.meter();
+        this.handshakeFailures = listenerLimits.handshakeFailures();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+        Channel connection = (Channel) accepted;
+        String origin = RemoteAddress.quotaKey(RemoteAddress.of(connection.remoteAddress()));
+        if (quota.tryAcquire(origin)) {
+            connection.closeFuture().addListener(closed -> {
+                quota.release(origin);
+                reportHandshakeFailure(connection);
+            });
+            FairReadHandler.install(connection);
+            ctx.fireChannelRead(accepted);
+        } else {
+            connection.unsafe().closeForcibly();
+            meter.reached(LimitKind.CONNECTIONS);
+            if (logLimiter.tryAcquire()) {
+                LOG.log(
+                        Level.WARNING,
+                        "event=connections-turned-away from=\"{0}\" open={1}",
+                        origin,
+                        Integer.toString(quota.inUse()));
+            }
+        }
+    }
+
+    /** Reports a failed handshake. A client that only disconnected has not failed. */
+    private void reportHandshakeFailure(Channel connection) {
+        SslHandler tls = connection.pipeline().get(SslHandler.class);
+        Throwable failure = tls == null ? null : tls.handshakeFuture().cause();
+        if (failure instanceof NotSslRecordException) {
+            handshakeFailures.handshakeFailed(
+                    listener,
+                    RemoteAddress.of(connection.remoteAddress()),
+                    "the client doesn't use TLS"); // The exception's message contains what the client sent.
+        } else if (failure instanceof SSLException) {
+            handshakeFailures.handshakeFailed(
+                    listener, RemoteAddress.of(connection.remoteAddress()), String.valueOf(failure.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.coordinator.common.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Event loops: the threads that serve network connections.
+ *
+ * @param isNative whether they use epoll, which is faster than the JDK's own selectors
+ */
+public record EventLoops(EventLoopGroup group, boolean isNative) {
+
+    /** Starts one event loop for each processor, at least two. */
+    public static EventLoops start(String name) {
+        return start(name, Math.max(2, Runtime.getRuntime().availableProcessors()));
+    }
+
+    /** Starts event loops. A thread starts with its first connection; connections are assigned in turn. */
+    public static EventLoops start(String name, int threads) {
+        ThreadFactory named = new DefaultThreadFactory(name, true);
+        return Epoll.isAvailable()
+                ? new EventLoops(new EpollEventLoopGroup(threads, named), true)
+                : new EventLoops(new NioEventLoopGroup(threads, named), false);
+    }
+
+    /** Returns a factory of client channels for TCP. */
+    public ChannelFactory<Channel> tcpClientChannels() {
+        return isNative ? EpollSocketChannel::new : NioSocketChannel::new;
+    }
+
+    /** Returns a factory of server channels for TCP, without a limit of connections. */
+    public ChannelFactory<ServerChannel> tcpServerChannels() {
+        return isNative ? EpollServerSocketChannel::new : NioServerSocketChannel::new;
+    }
+
+    /** Returns a factory of server channels for TCP that limits connections. */
+    public ChannelFactory<ServerChannel> tcpServerChannels(ConnectionAcceptLimiter connectionAcceptLimiter) {
+        return limited(connectionAcceptLimiter, tcpServerChannels());
+    }
+
+    /** Returns a factory of server channels for Unix domain sockets that limits connections. */
+    public ChannelFactory<ServerChannel> unixServerChannels(ConnectionAcceptLimiter connectionAcceptLimiter) {
+        return limited(
+                connectionAcceptLimiter,
+                isNative ? EpollServerDomainSocketChannel::new : NioServerDomainSocketChannel::new);
+    }
+
+    private static ChannelFactory<ServerChannel> limited(
+            ConnectionAcceptLimiter connectionAcceptLimiter, ChannelFactory<ServerChannel> listener) {
+        return () -> {
+            ServerChannel channel = listener.newChannel();
+            channel.pipeline().addLast(new FairReadHandler(), connectionAcceptLimiter);
+            return channel;
+        };
+    }
+
+    /** Returns the address to which a server channel for Unix domain sockets is bound. */
+    public SocketAddress bindAddress(UnixSocketFile file) {
+        return isNative
+                ? new DomainSocketAddress(file.bindPath().toString())
+                : UnixDomainSocketAddress.of(file.bindPath());
+    }
+
+    /** Ends the threads, and waits for that up to {@code maxMillis}. */
+    public void stop(long maxMillis) {
+        group.shutdownGracefully(0, maxMillis, TimeUnit.MILLISECONDS).awaitUninterruptibly(maxMillis);
+    }
+}

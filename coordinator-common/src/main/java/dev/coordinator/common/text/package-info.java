@@ -1,0 +1,5 @@
+/** Text that people write, read alike by nodes and coordctl: durations, sizes, PEM, misspelled words. */
+@NullMarked
+package dev.coordinator.common.text;
+
+import org.jspecify.annotations.NullMarked;

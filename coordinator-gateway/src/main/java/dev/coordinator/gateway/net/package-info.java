@@ -1,8 +1,0 @@
-/**
- * Network listeners: TCP ports and Unix domain sockets, the event loops that serve them, and quotas for connections and
- * memory.
- */
-@NullMarked
-package dev.coordinator.gateway.net;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,259 @@
+package dev.coordinator.lease;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Change of a pool. Kept in the pool's history and sent to all watches.
+ *
+ * @param from the previous primary or designated instance
+ * @param to the new primary or designated instance
+ * @param epoch the epoch that was granted, ended or claimed; 0 if none
+ * @param wallMillis time by the leader's wall clock, for display
+ * @param vacantForMillis with GRANTED: how long the pool had no primary, in cluster time
+ * @param previousSilentForMillis with VACATED and GRANTED: time since the last check-in of the previous primary while
+ *     it held the lease, in cluster time; 0 if unknown
+ * @param scheduledWallMillis with SWITCHOVER_SCHEDULED, _BEGUN and _DROPPED: scheduled start, by the leader's wall
+ *     clock at the time of the request; otherwise 0
+ * @param rankedCandidates with DESIGNATED and GRANTED: the ranking, the chosen instance first; with VACATED: the instances
+ *     that could not be chosen; {@link #MAX_CANDIDATES} at most
+ */
+public record Change(
+        PoolName pool,
+        ChangeKind kind,
+        Trigger trigger,
+        Optional<InstanceId> from,
+        Optional<InstanceId> to,
+        long epoch,
+        long wallMillis,
+        long vacantForMillis,
+        long previousSilentForMillis,
+        long scheduledWallMillis,
+        List<RankedCandidate> rankedCandidates) {
+
+    /** Maximum number of candidates in a change. */
+    public static final int MAX_CANDIDATES = 8;
+
+    public Change {
+        rankedCandidates = List.copyOf(rankedCandidates);
+    }
+
+    /** Change that does not concern a scheduled switchover. */
+    public Change(
+            PoolName pool,
+            ChangeKind kind,
+            Trigger trigger,
+            Optional<InstanceId> from,
+            Optional<InstanceId> to,
+            long epoch,
+            long wallMillis,
+            long vacantForMillis,
+            List<RankedCandidate> rankedCandidates) {
+        this(pool, kind, trigger, from, to, epoch, wallMillis, vacantForMillis, 0, 0, rankedCandidates);
+    }
+
+    public ChangeCause cause() {
+        return trigger.cause();
+    }
+
+    /**
+     * Whether an instance should be notified immediately: either the next step needs its check-in, or its lease ended
+     * before the time that it was given.
+     */
+    public boolean needsImmediateCheckIn() {
+        return switch (kind) {
+            case DESIGNATED, DRAINING, DRAIN_CALLED_OFF -> true;
+            case VACATED -> cause() == ChangeCause.UNSAFE_NOW;
+            default -> false;
+        };
+    }
+
+    /** Kind of a change. The order is part of the log format: append only. */
+    public enum ChangeKind {
+        /** The lease ended. */
+        VACATED,
+        /** An instance was chosen and gets the lease with its next check-in. */
+        DESIGNATED,
+        /** An instance became primary with a new epoch. */
+        GRANTED,
+        /** The primary was asked to stop. */
+        DRAINING,
+        /** The primary is no longer asked to stop. */
+        DRAIN_CALLED_OFF,
+        /** An instance claims an epoch that was not granted to it. */
+        DUAL_CLAIM,
+        /** The pool was created. */
+        POOL_CREATED,
+        /** The pool was removed because it had no instances left. */
+        POOL_REMOVED,
+        /** The pool's settings were changed. */
+        SETTINGS_CHANGED,
+        /** Another incarnation replaced the current one of an instance. */
+        SEAT_TAKEN,
+        /** Two incarnations check in with the same instance id. */
+        DUPLICATE_ID,
+        /** Automatic moves are suspended. */
+        PAUSED,
+        /** Automatic moves are allowed again. */
+        RESUMED,
+        /** An operator cordoned an instance: it must not be primary. */
+        CORDONED,
+        /** A cordon was removed or has expired. */
+        UNCORDONED,
+        /** An operator deleted the pool. */
+        POOL_DELETED,
+        /** No lease is granted for some time after a recovery. */
+        QUIETED,
+        /** An operator evicted the current incarnation of an instance. */
+        EVICTED,
+        /** A switchover was scheduled. */
+        SWITCHOVER_SCHEDULED,
+        /** A scheduled switchover starts, as if it were requested now. */
+        SWITCHOVER_BEGUN,
+        /** A scheduled switchover was cancelled or could not start. */
+        SWITCHOVER_DROPPED;
+
+        /** Whether it changes the current or next primary. */
+        boolean changesLease() {
+            return switch (this) {
+                case VACATED, DESIGNATED, GRANTED, DRAINING, DRAIN_CALLED_OFF -> true;
+                default -> false;
+            };
+        }
+
+        /** Whether the pool's history keeps it: everything that helps to explain which instance is primary. */
+        boolean isKeptInHistory() {
+            return switch (this) {
+                case POOL_CREATED, POOL_REMOVED, SEAT_TAKEN -> false;
+                default -> true;
+            };
+        }
+    }
+
+    /** Cause of a change. The order is part of the log format: append only. */
+    public enum ChangeCause {
+        /** No cause given. */
+        NONE,
+        /** The pool had never had a primary. */
+        FIRST,
+        /** The lease passed its deadline. */
+        EXPIRED,
+        /** The holder released the lease. */
+        RELEASED,
+        /** The holder or the designated instance left. */
+        LEFT,
+        /** The holder or the designated instance reported that it must not be primary. */
+        UNELECTABLE,
+        /** A newer incarnation of the holder reported the previous one as dead. */
+        SUPERSEDED,
+        /** The designated instance did not check in. */
+        NO_SHOW,
+        /** The holder reported that it holds no epoch, because the response was lost, and got a new grant. */
+        ANSWER_LOST,
+        /** An operator hands the lease over. */
+        SWITCHOVER,
+        /** An instance of higher priority had been healthy for the hold-down time. */
+        FAILBACK,
+        /** An operator cordoned the holder or the designated instance. */
+        CORDONED,
+        /** An operator forced the lease to move after it had ended. */
+        FAILOVER,
+        /** An operator moved the lease before it had ended: the old holder may still act as primary. */
+        UNSAFE_NOW,
+        /** Automatic moves are suspended. */
+        PAUSED,
+        /** The primary did not stop in time. */
+        TIMED_OUT,
+        /** The selected successor is no longer eligible. */
+        TARGET_LOST,
+        /** The holder is eligible again. */
+        ELECTABLE_AGAIN,
+        /** An operator requested it. */
+        REQUESTED,
+        /** Its time limit passed. */
+        LAPSED,
+        /** The pool was deleted. */
+        DELETED,
+        /** The cluster was restored from a backup, or recovered after the loss of its quorum. */
+        RECOVERED,
+        /** An operator evicted the holder or the designated instance. */
+        EVICTED,
+        /** The scheduled time was reached. */
+        SCHEDULED,
+        /** The scheduled time had passed too long ago. */
+        TOO_LATE,
+        /** The pool had no primary. */
+        NO_PRIMARY,
+        /** No other instance was eligible. */
+        NO_SUCCESSOR,
+        /** The selected instance was already primary. */
+        PRIMARY_ALREADY
+    }
+
+    /**
+     * What triggered a change.
+     *
+     * @param requester the operator that requested it, if any; the comment may also be an instance's reason why it must not be
+     *     primary
+     * @param missedCheckIns number of check-ins that the previous holder had missed
+     */
+    public record Trigger(ChangeCause cause, Requester requester, int missedCheckIns) {
+
+        public static final Trigger NONE = of(ChangeCause.NONE);
+
+        static Trigger of(ChangeCause cause) {
+            return new Trigger(cause, Requester.NONE, 0);
+        }
+
+        static Trigger requestedBy(Requester requester, ChangeCause cause) {
+            return new Trigger(cause, requester, 0);
+        }
+
+        /** Trigger with a comment that no operator wrote. */
+        static Trigger withComment(ChangeCause cause, String comment) {
+            return new Trigger(cause, new Requester("", comment), 0);
+        }
+
+        Trigger withMissedCheckIns(int checkIns) {
+            return new Trigger(cause, requester, checkIns);
+        }
+    }
+
+    /** Candidate for a lease, and the criterion that decided its rank. */
+    public record RankedCandidate(InstanceId instance, Verdict verdict) {
+
+        /** Criterion that decided a candidate's rank. The order is part of the log format: append only. */
+        public enum Verdict {
+            /** It was chosen. */
+            CHOSEN,
+            /** It has not checked in for the lease TTL. */
+            LOST,
+            /** It reported that it must not be primary. */
+            UNELECTABLE,
+            /** It has left. */
+            LEFT,
+            /** It released the lease less than one check-in interval ago. */
+            YIELDED,
+            /** Its check-in is overdue; instances that are on time rank first. */
+            STALE,
+            /** Its priority is lower. */
+            LOWER_PRIORITY,
+            /** It was lost more often recently. */
+            MORE_LOSSES,
+            /** It has been live for a shorter time. */
+            LIVE_SHORTER,
+            /** All else is equal, and its id sorts later. */
+            LATER_ID,
+            /** An operator cordoned it. */
+            CORDONED,
+            /** The pool is paused, and this instance was not the last primary. */
+            PAUSED,
+            /** An operator or failback selected another instance. */
+            NOT_THE_TARGET,
+            /** It ranks higher, but another instance was chosen earlier or keeps the lease. */
+            NOT_ITS_TURN,
+            /** An operator evicted its incarnation. */
+            EVICTED
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeKind;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * History of a pool, oldest change first: the last {@link #MAX_GRANTS} grants and the other changes around them,
+ * {@link #MAX} changes in total. A grant is only ever removed to make room for a later grant.
+ */
+final class ChangeHistory {
+
+    static final int MAX_GRANTS = 64;
+    static final int MAX = 2 * MAX_GRANTS;
+
+    private final Deque<Change> changes = new ArrayDeque<>(2);
+    private int grants;
+
+    /** Adds a change; returns the grant that was removed to make room for it, if any. */
+    Optional<Change> add(Change change) {
+        changes.addLast(change);
+        grants += isGrant(change) ? 1 : 0;
+        if (grants > MAX_GRANTS) {
+            grants--;
+            return removeFirst(true);
+        }
+        if (changes.size() > MAX) {
+            removeFirst(false);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Change> removeFirst(boolean grant) {
+        Iterator<Change> each = changes.iterator();
+        while (each.hasNext()) {
+            Change change = each.next();
+            if (isGrant(change) == grant) {
+                each.remove();
+                return Optional.of(change);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isGrant(Change change) {
+        return change.kind() == ChangeKind.GRANTED;
+    }
+
+    void restore(Collection<Change> older) {
+        older.forEach(this::add);
+    }
+
+    void clear() {
+        changes.clear();
+        grants = 0;
+    }
+
+    /** Latest change of the current or next primary. */
+    Optional<Change> latestLeaseChange() {
+        Iterator<Change> each = changes.descendingIterator();
+        while (each.hasNext()) {
+            Change change = each.next();
+            if (change.kind().changesLease()) {
+                return Optional.of(change);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The instance that was granted the epoch, if the grant is still in the history. */
+    Optional<InstanceId> primaryOf(long epoch) {
+        Iterator<Change> each = changes.descendingIterator();
+        while (each.hasNext()) {
+            Change change = each.next();
+            if (isGrant(change) && change.epoch() == epoch) {
+                return change.to();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the history contains all grants since that epoch. Epochs only rise, so the oldest are removed first. */
+    boolean hasAllGrantsSince(long epoch) {
+        for (Change change : changes) {
+            if (isGrant(change)) {
+                return change.epoch() <= epoch;
+            }
+        }
+        return false;
+    }
+
+    List<Change> toList() {
+        return List.copyOf(changes);
+    }
+}

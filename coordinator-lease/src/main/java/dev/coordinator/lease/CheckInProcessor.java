@@ -1,0 +1,280 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CheckInLeaseRules.LeaseIntent;
+import dev.coordinator.lease.CheckInLeaseRules.RoleAssignment;
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.LeaseState.DrainCause;
+import dev.coordinator.lease.PoolView.PrimaryView;
+import java.util.Optional;
+
+/**
+ * Processor of check-ins and renewals: decides whether the sender may speak for its instance, stores what it reports,
+ * and answers with the role that {@link CheckInLeaseRules} gives it.
+ */
+final class CheckInProcessor {
+
+    private final ApplyContext context;
+    private final Pools pools;
+    private final IdAllocator idAllocator;
+
+    CheckInProcessor(ApplyContext context, Pools pools) {
+        this.context = context;
+        this.pools = pools;
+        this.idAllocator = context.idAllocator();
+    }
+
+    CommandResult renew(Command.Renewal renewal) {
+        Optional<Instance> known = idAllocator.instance(renewal.renewalHandle());
+        if (known.isEmpty()) {
+            return CommandResult.Rejected.of(
+                    RejectionReason.UNKNOWN_HANDLE,
+                    "handle",
+                    "a valid handle of this cluster",
+                    Long.toString(renewal.renewalHandle().number()));
+        }
+        Instance instance = known.get();
+        pools.beforeChange(instance.pool());
+        if (renewal.seq() <= instance.seq()) {
+            return CommandResult.Rejected.staleSequence(renewal.seq(), instance.seq());
+        }
+        return applyCheckIn(instance, renewal.seq(), new LeaseIntent(renewal.reportedEpoch(), false, false));
+    }
+
+    CommandResult checkIn(Command.CheckIn checkIn) {
+        Optional<Pool> known = pools.find(checkIn.pool());
+        boolean isThere = known.filter(pool -> !(pool.leaseState() instanceof LeaseState.Deleted))
+                .isPresent();
+        if (!isThere && !checkIn.mayCreatePool()) {
+            return CommandResult.Rejected.unknownPool(checkIn.pool());
+        }
+        if (known.isEmpty() && pools.size() >= pools.limits().pools()) {
+            return CommandResult.Rejected.limitReached("pool", pools.limits().pools() + " pools", pools.size());
+        }
+        if (known.isPresent()
+                && known.get().instance(checkIn.instance()).isEmpty()
+                && known.get().instances().size() >= pools.limits().instancesPerPool()) {
+            return CommandResult.Rejected.limitReached(
+                    "instance_id",
+                    pools.limits().instancesPerPool() + " instances per pool",
+                    known.get().instances().size());
+        }
+        Pool pool = known.orElseGet(() -> pools.create(context, checkIn.pool()));
+        Instance instance =
+                pool.instance(checkIn.instance()).orElseGet(() -> pool.addInstance(context, checkIn.instance()));
+        return checkIn(pool, instance, checkIn);
+    }
+
+    private CommandResult checkIn(Pool pool, Instance instance, Command.CheckIn checkIn) {
+        SenderCheck senderCheck = SenderCheck.of(pool, instance, checkIn);
+        return switch (senderCheck) {
+            case MUST_IDENTIFY ->
+                CommandResult.Rejected.of(
+                        RejectionReason.INCARNATION_REQUIRED,
+                        "incarnation",
+                        "the current incarnation of the instance",
+                        checkIn.incarnation().toString());
+            case WAS_REPLACED -> {
+                detectDuplicateId(pool, instance, checkIn);
+                yield result(instance, RoleAssignment.superseded(RoleReason.REPLACED), checkIn.seq(), 0);
+            }
+            case HAS_LEFT -> result(instance, RoleAssignment.superseded(RoleReason.LEFT), checkIn.seq(), 0);
+            case WAS_EVICTED -> result(instance, RoleAssignment.superseded(RoleReason.EVICTED), checkIn.seq(), 0);
+            case MUST_PROVE -> {
+                long nonce = instance.incarnationHistory().challenge(checkIn.incarnation(), idAllocator.nextNonce());
+                yield result(instance, RoleAssignment.standby(RoleReason.PROVE_INCARNATION), checkIn.seq(), nonce);
+            }
+            case BECOMES_CURRENT -> {
+                replaceIncarnation(pool, instance, checkIn);
+                yield applyReport(instance, checkIn);
+            }
+            case IS_CURRENT ->
+                !instance.incarnation().isBare() && checkIn.seq() <= instance.seq()
+                        ? CommandResult.Rejected.staleSequence(checkIn.seq(), instance.seq())
+                        : applyReport(instance, checkIn);
+        };
+    }
+
+    private void replaceIncarnation(Pool pool, Instance instance, Command.CheckIn checkIn) {
+        IncarnationInfo before = instance.incarnationInfo();
+        if (context.usesRules(RulesVersion.V2)) {
+            instance.startIncarnation(context.now());
+        }
+        instance.incarnationHistory().replaceCurrent(checkIn.incarnation());
+        if (checkIn.incarnation().isBare()) {
+            idAllocator.revokeHandle(instance);
+        } else {
+            idAllocator.issueHandle(instance);
+        }
+        if (!before.incarnation().isBare()) {
+            IncarnationInfo after = new IncarnationInfo(
+                    checkIn.incarnation(), checkIn.attributes().address());
+            recordIncarnationChange(pool, instance, ChangeKind.SEAT_TAKEN, after + " replaces " + before);
+        }
+    }
+
+    /** Records a duplicate id: a replaced incarnation continues to check in. A late check-in does not count. */
+    private void detectDuplicateId(Pool pool, Instance instance, Command.CheckIn checkIn) {
+        if (context.usesRules(RulesVersion.V2)
+                && instance.incarnationHistory().isLate(checkIn.incarnation(), checkIn.seq())) {
+            return;
+        }
+        IncarnationInfo other =
+                new IncarnationInfo(checkIn.incarnation(), checkIn.attributes().address());
+        if (!instance.hasLeft() && instance.recordDuplicateId(other, context.wallMillis())) {
+            recordIncarnationChange(
+                    pool, instance, ChangeKind.DUPLICATE_ID, other + " checks in beside " + instance.incarnationInfo());
+        }
+    }
+
+    /** The comment becomes part of the replicated state: another text needs a new {@link RulesVersion}. */
+    private void recordIncarnationChange(Pool pool, Instance instance, ChangeKind kind, String comment) {
+        Optional<InstanceId> id = Optional.of(instance.id());
+        pool.recordChange(context, kind, Trigger.withComment(ChangeCause.NONE, comment), id, id, 0);
+    }
+
+    private CommandResult applyReport(Instance instance, Command.CheckIn checkIn) {
+        instance.setAttributes(checkIn.attributes());
+        if (instance.handle().isNone() && !instance.incarnation().isBare()) {
+            idAllocator.issueHandle(instance);
+        }
+        instance.incarnationHistory().supersede(checkIn.supersedes());
+        boolean supersedesHolder = supersedesHolder(instance, checkIn);
+        if (supersedesHolder) {
+            boolean wasToMove = instance.pool().leaseState() instanceof LeaseState.Draining draining
+                    && draining.cause() != DrainCause.UNELECTABLE;
+            LeaseTransitions transitions = new LeaseTransitions(context, instance.pool());
+            transitions.endLease(Trigger.of(ChangeCause.SUPERSEDED));
+            if (wasToMove) {
+                transitions.yieldForOneInterval(instance);
+            }
+        }
+        return applyCheckIn(
+                instance, checkIn.seq(), new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), supersedesHolder));
+    }
+
+    /** Whether an earlier incarnation of this instance holds the lease, and the new one reported it as dead. */
+    private static boolean supersedesHolder(Instance instance, Command.CheckIn checkIn) {
+        return instance.pool()
+                .held()
+                .map(LeaseState.Held::grant)
+                .map(held -> held.primary().equals(instance.id())
+                        && !held.incarnation().isBare()
+                        && !held.incarnation().equals(instance.incarnation())
+                        && checkIn.supersedes().contains(held.incarnation()))
+                .orElse(false);
+    }
+
+    private CommandResult applyCheckIn(Instance instance, long seq, LeaseIntent intent) {
+        Pool pool = instance.pool();
+        boolean onlyExtendsDeadlines = instance.isLive()
+                && pool.leaseState() instanceof LeaseState.Held
+                && !pool.settings().failback();
+        instance.setSeq(seq);
+        instance.recordCheckIn(context.now());
+        RoleAssignment roleAssignment = new CheckInLeaseRules(context, instance, intent).assignRole();
+        CommandResult answer = result(instance, roleAssignment, seq, 0);
+        if (!onlyExtendsDeadlines || !(pool.leaseState() instanceof LeaseState.Held)) {
+            pools.reschedule(context, pool);
+        }
+        return answer;
+    }
+
+    private CommandResult result(Instance instance, RoleAssignment roleAssignment, long seq, long nonce) {
+        Pool pool = instance.pool();
+        boolean isSuperseded = roleAssignment.role() == Role.SUPERSEDED;
+        boolean isAccepted = nonce == 0 && !isSuperseded;
+        NextCheckIn next;
+        if (isAccepted) {
+            next = CheckInScheduler.next(pool, instance, context.now());
+            instance.setNextCheckIn(context.now(), next);
+        } else {
+            next = isSuperseded ? CheckInScheduler.regular(pool) : NextCheckIn.exactly(NextCheckIn.FLOOR_MILLIS);
+        }
+        return new CommandResult.CheckInResult(
+                pool.name(),
+                instance.id(),
+                roleAssignment.role(),
+                roleAssignment.reason(),
+                roleAssignment.validity(),
+                next,
+                roleAssignment.stepDownWithinMillis(),
+                PrimaryView.of(pool),
+                new Ranking(pool, context.now()).nextInLine(),
+                pool.pause().isPresent(),
+                seq,
+                nonce,
+                isAccepted ? instance.handle() : RenewalHandle.NONE,
+                isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty());
+    }
+
+    /**
+     * Decision whether the sender of a check-in may speak for its instance.
+     *
+     * <p>A packet of a dead incarnation may arrive at any time. So an unknown incarnation replaces the current one only in
+     * two cases: it echoes the nonce from the response to its first check-in, which a dead incarnation cannot do, or it
+     * reports the current incarnation as dead.
+     */
+    enum SenderCheck {
+        /** The sender is the current incarnation. */
+        IS_CURRENT,
+        /**
+         * The sender becomes the current incarnation: there was none, it proved that it is alive, or it reported the
+         * other as dead.
+         */
+        BECOMES_CURRENT,
+        /** The sender is unknown and must prove that it is alive. */
+        MUST_PROVE,
+        /** A newer incarnation has replaced the sender. */
+        WAS_REPLACED,
+        /** The sender has left and is never accepted again. */
+        HAS_LEFT,
+        /** An operator evicted the sender, which is never accepted again. */
+        WAS_EVICTED,
+        /** The sender names no incarnation, but the instance has one. */
+        MUST_IDENTIFY;
+
+        static SenderCheck of(Pool pool, Instance instance, Command.CheckIn checkIn) {
+            IncarnationId sender = checkIn.incarnation();
+            IncarnationId current = instance.incarnation();
+            boolean occupied = isOccupied(pool, instance);
+            if (sender.equals(current)) {
+                return sender.isBare() ? IS_CURRENT : ofCurrentIncarnation(pool, instance);
+            }
+            if (sender.isBare()) {
+                return occupied ? MUST_IDENTIFY : BECOMES_CURRENT;
+            }
+            if (instance.wasEvicted(sender)) {
+                return WAS_EVICTED;
+            }
+            if (instance.incarnationHistory().isSuperseded(sender)) {
+                return WAS_REPLACED;
+            }
+            boolean supersedesCurrent =
+                    !current.isBare() && checkIn.supersedes().contains(current);
+            boolean proven = instance.incarnationHistory().isProven(sender, checkIn.nonce());
+            return !occupied || supersedesCurrent || proven ? BECOMES_CURRENT : MUST_PROVE;
+        }
+
+        /** An evicted incarnation may check in until its lease has ended. */
+        private static SenderCheck ofCurrentIncarnation(Pool pool, Instance instance) {
+            if (instance.isEvicted() && !pool.isHeldBy(instance)) {
+                return WAS_EVICTED;
+            }
+            return instance.hasLeft() ? HAS_LEFT : IS_CURRENT;
+        }
+
+        /**
+         * An identified incarnation is current until it leaves; a bare client only while it is live or holds the lease.
+         */
+        private static boolean isOccupied(Pool pool, Instance instance) {
+            if (instance.hasLeft()) {
+                return false;
+            }
+            return !instance.incarnation().isBare() || instance.isLive() || pool.isHeldBy(instance);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Incarnations of one instance: the current one, the superseded ones, which never become current again, and those that
+ * must prove that they are alive.
+ *
+ * <p>Memory is bounded: only the latest {@link #MAX_SUPERSEDED} superseded incarnations are stored. An older one that
+ * returned would have to prove that it is alive, and would not inherit a lease.
+ */
+final class IncarnationHistory {
+
+    static final int MAX_SUPERSEDED = 1000;
+    static final int MAX_CHALLENGED = 4;
+
+    /** Number of replaced incarnations whose last sequence number is stored. */
+    static final int MAX_REPLACED = 16;
+
+    /** Current {@link IncarnationId}, stored as a number to save memory: there may be millions. */
+    private long currentBits;
+
+    private List<IncarnationId> superseded = List.of();
+    private List<ChallengedIncarnation> challengedIncarnations = List.of();
+    private List<ReplacedIncarnation> replaced = List.of();
+
+    IncarnationId current() {
+        return currentBits == 0 ? IncarnationId.BARE : new IncarnationId(currentBits);
+    }
+
+    List<IncarnationId> superseded() {
+        return superseded;
+    }
+
+    List<ChallengedIncarnation> challenged() {
+        return challengedIncarnations;
+    }
+
+    /** Oldest first. */
+    List<ReplacedIncarnation> replaced() {
+        return replaced;
+    }
+
+    void restore(InstanceSnapshot snapshot) {
+        currentBits = snapshot.incarnation().bits();
+        superseded = List.copyOf(snapshot.superseded());
+        challengedIncarnations = List.copyOf(snapshot.challengedIncarnations());
+        replaced = List.copyOf(snapshot.replaced());
+    }
+
+    /** Stores the last sequence number of the current incarnation. Must be called before it is replaced. */
+    void archiveCurrent(long lastSeq) {
+        if (currentBits != 0) {
+            List<ReplacedIncarnation> next = new ArrayList<>(replaced);
+            next.add(new ReplacedIncarnation(current(), lastSeq));
+            replaced = List.copyOf(next.subList(Math.max(0, next.size() - MAX_REPLACED), next.size()));
+        }
+    }
+
+    /**
+     * Whether a check-in of a replaced incarnation was sent before its last applied one, and so does not prove that it
+     * is alive.
+     */
+    boolean isLate(IncarnationId run, long seq) {
+        return replaced.stream().anyMatch(each -> each.incarnation().equals(run) && seq <= each.lastSeq());
+    }
+
+    boolean isSuperseded(IncarnationId run) {
+        return superseded.contains(run);
+    }
+
+    /** Whether {@code nonce} is the challenge that {@code run} received. */
+    boolean isProven(IncarnationId run, long nonce) {
+        return challengedIncarnations.contains(new ChallengedIncarnation(run, nonce));
+    }
+
+    /** Returns the nonce that {@code run} must echo: that of an earlier challenge, or {@code fresh}. */
+    long challenge(IncarnationId run, long fresh) {
+        for (ChallengedIncarnation challengedIncarnation : challengedIncarnations) {
+            if (challengedIncarnation.incarnation().equals(run)) {
+                return challengedIncarnation.nonce();
+            }
+        }
+        List<ChallengedIncarnation> next = new ArrayList<>(challengedIncarnations);
+        if (next.size() == MAX_CHALLENGED) {
+            next.remove(0);
+        }
+        next.add(new ChallengedIncarnation(run, fresh));
+        challengedIncarnations = List.copyOf(next);
+        return fresh;
+    }
+
+    /**
+     * Makes {@code run} the current incarnation. Those that are known to be older are superseded. One that was
+     * challenged later may still prove that it is alive, because the proof of {@code run} may have been a delayed
+     * packet of a dead incarnation.
+     */
+    void replaceCurrent(IncarnationId run) {
+        List<IncarnationId> older = new ArrayList<>();
+        List<ChallengedIncarnation> later = new ArrayList<>();
+        older.add(current());
+        boolean isLater = false;
+        for (ChallengedIncarnation challengedIncarnation : challengedIncarnations) {
+            if (challengedIncarnation.incarnation().equals(run)) {
+                isLater = true;
+            } else if (isLater) {
+                later.add(challengedIncarnation);
+            } else {
+                older.add(challengedIncarnation.incarnation());
+            }
+        }
+        challengedIncarnations = List.copyOf(later);
+        currentBits = run.bits();
+        supersede(older);
+    }
+
+    /** Marks incarnations as superseded, because the current one reported them as dead. */
+    void supersede(List<IncarnationId> dead) {
+        if (dead.isEmpty()) {
+            return;
+        }
+        List<IncarnationId> next = new ArrayList<>(superseded);
+        for (IncarnationId run : dead) {
+            if (!run.isBare() && run.bits() != currentBits && !next.contains(run)) {
+                next.add(run);
+            }
+        }
+        int excess = next.size() - MAX_SUPERSEDED;
+        superseded = List.copyOf(excess > 0 ? next.subList(excess, next.size()) : next);
+    }
+}

@@ -1,0 +1,424 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Instance of a pool.
+ *
+ * <p>Times and ids are stored as plain numbers to save memory: there may be millions of instances, and a renewal
+ * changes nothing else.
+ */
+final class Instance {
+
+    /** Value of {@code eligibleSinceMillis} while it is not eligible. */
+    static final long NOT_ELIGIBLE = -1;
+
+    private final Pool pool;
+    private final InstanceId id;
+    private final IncarnationHistory incarnationHistory = new IncarnationHistory();
+    private LossHistory lossHistory = LossHistory.NONE;
+    private InstanceAttributes attributes = InstanceAttributes.DEFAULT;
+    private long handle;
+    private long seq;
+    private long lastCheckInMillis;
+    private long nextCheckInMillis;
+    private long liveSinceMillis;
+    private long eligibleSinceMillis = NOT_ELIGIBLE;
+    private long yieldsUntilMillis;
+    private long claimedForeignEpoch;
+    private long forgottenEpoch;
+    private Liveness liveness = Liveness.LOST;
+    private Optional<Suspension> cordon = Optional.empty();
+    private Optional<DuplicateId> duplicateId = Optional.empty();
+    private Optional<Eviction> eviction = Optional.empty();
+
+    Instance(Pool pool, InstanceId id) {
+        this.pool = pool;
+        this.id = id;
+    }
+
+    static Instance from(Pool pool, InstanceSnapshot snapshot) {
+        Instance instance = new Instance(pool, snapshot.id());
+        instance.incarnationHistory.restore(snapshot);
+        instance.lossHistory = LossHistory.of(snapshot.lossesMillis());
+        instance.attributes = snapshot.attributes();
+        instance.handle = snapshot.renewalHandle().number();
+        instance.seq = snapshot.seq();
+        instance.lastCheckInMillis = snapshot.lastCheckInMillis();
+        instance.nextCheckInMillis = snapshot.nextCheckInMillis();
+        instance.liveSinceMillis = snapshot.liveSinceMillis();
+        instance.eligibleSinceMillis = snapshot.eligibleSinceMillis();
+        instance.yieldsUntilMillis = snapshot.yieldsUntilMillis();
+        instance.claimedForeignEpoch = snapshot.claimedForeignEpoch();
+        instance.forgottenEpoch = snapshot.forgottenEpoch();
+        instance.liveness = snapshot.liveness();
+        instance.cordon = snapshot.cordon();
+        instance.duplicateId = snapshot.duplicateId();
+        instance.eviction = snapshot.eviction();
+        return instance;
+    }
+
+    InstanceSnapshot snapshot() {
+        return new InstanceSnapshot(
+                id,
+                incarnationHistory.current(),
+                incarnationHistory.superseded(),
+                incarnationHistory.challenged(),
+                incarnationHistory.replaced(),
+                lossHistory.timesMillis(),
+                attributes,
+                handle(),
+                seq,
+                lastCheckInMillis,
+                nextCheckInMillis,
+                liveSinceMillis,
+                eligibleSinceMillis,
+                yieldsUntilMillis,
+                claimedForeignEpoch,
+                forgottenEpoch,
+                liveness,
+                cordon,
+                duplicateId,
+                eviction);
+    }
+
+    /** Snapshot for a recovery: the handle is no longer valid, and without a lease an evicted incarnation has ended. */
+    InstanceSnapshot recover() {
+        handle = 0;
+        liveness = isEvicted() ? Liveness.LEFT : liveness;
+        return snapshot();
+    }
+
+    /** Records a check-in: the instance is live and no longer overdue. */
+    void recordCheckIn(ClusterTime now) {
+        if (liveness == Liveness.LEFT) {
+            eviction = eviction.filter(ended -> !ended.incarnation().isBare());
+        }
+        lastCheckInMillis = now.millis();
+        nextCheckInMillis = Math.max(nextCheckInMillis, now.millis());
+        if (liveness != Liveness.LIVE) {
+            liveness = Liveness.LIVE;
+            liveSinceMillis = now.millis();
+        }
+        updateEligibility(now);
+    }
+
+    /** Restarts the hold-down time for a new incarnation. Must be called before the current one is replaced. */
+    void startIncarnation(ClusterTime now) {
+        incarnationHistory.archiveCurrent(seq);
+        liveSinceMillis = now.millis();
+        eligibleSinceMillis = NOT_ELIGIBLE;
+    }
+
+    /** Must be called after every change that affects {@link #isEligible}. */
+    private void updateEligibility(ClusterTime now) {
+        if (!isEligible()) {
+            eligibleSinceMillis = NOT_ELIGIBLE;
+        } else if (eligibleSinceMillis == NOT_ELIGIBLE) {
+            eligibleSinceMillis = now.millis();
+        }
+    }
+
+    /** Changes from live to lost once the TTL has passed without a check-in. */
+    void markLostIfDue(ClusterTime now) {
+        if (liveness == Liveness.LIVE && !lostAt().isAfter(now)) {
+            liveness = Liveness.LOST;
+            lossHistory = lossHistory.withLoss(lostAt(), pool.settings().flapWindowMillis());
+            updateEligibility(now);
+        }
+    }
+
+    /** Next deadline: it is lost, its cordon ends, or it can be removed, unless it is {@code needed}. */
+    ClusterTime nextDeadline(boolean needed) {
+        ClusterTime cordonEnds = cordon.map(Suspension::until).orElse(ClusterTime.NEVER);
+        if (liveness == Liveness.LIVE) {
+            return ClusterTime.earlier(lostAt(), cordonEnds);
+        }
+        return needed || cordon.isPresent() ? cordonEnds : removableAt();
+    }
+
+    /** Whether it can be removed: the retention time has passed, and it is not cordoned. */
+    boolean isRemovable(ClusterTime now) {
+        return liveness != Liveness.LIVE && cordon.isEmpty() && !removableAt().isAfter(now);
+    }
+
+    /** Sets or removes the cordon. */
+    void setCordon(ClusterTime now, Optional<Suspension> newCordon) {
+        cordon = newCordon;
+        updateEligibility(now);
+    }
+
+    /** Records a check-in of a replaced incarnation; returns whether this duplicate is new. */
+    boolean recordDuplicateId(IncarnationInfo other, long wallMillis) {
+        boolean isNew =
+                duplicateId.map(DuplicateId::other).filter(other::equals).isEmpty();
+        if (isNew) {
+            duplicateId = Optional.of(new DuplicateId(incarnationInfo(), other, wallMillis));
+        }
+        return isNew;
+    }
+
+    private ClusterTime lostAt() {
+        return new ClusterTime(lastCheckInMillis).plusMillis(pool.settings().leaseTtlMillis());
+    }
+
+    private ClusterTime removableAt() {
+        ClusterTime evictedAt = eviction.map(Eviction::at).orElse(ClusterTime.ZERO);
+        return ClusterTime.later(new ClusterTime(lastCheckInMillis), evictedAt)
+                .plusMillis(pool.settings().retentionMillis());
+    }
+
+    /** Its incarnation has reported that it leaves. */
+    void leave(ClusterTime now) {
+        lastCheckInMillis = now.millis();
+        markLeft(now);
+    }
+
+    /** Its incarnation has ended. */
+    void markLeft(ClusterTime now) {
+        liveness = Liveness.LEFT;
+        handle = 0;
+        updateEligibility(now);
+    }
+
+    /** Evicts the current incarnation: it must not be primary, and ends once it holds no lease. */
+    void evict(ClusterTime now, Eviction newEviction) {
+        eviction = Optional.of(newEviction);
+        updateEligibility(now);
+    }
+
+    void setNextCheckIn(ClusterTime now, NextCheckIn next) {
+        nextCheckInMillis = now.millis() + next.millis();
+    }
+
+    /** For simulations: assumes that it always checks in on time from now on. */
+    void assumeTimelyCheckIns() {
+        lastCheckInMillis = EntryTimestamp.LIMIT_MILLIS;
+        nextCheckInMillis = EntryTimestamp.LIMIT_MILLIS;
+    }
+
+    void setYieldsUntil(ClusterTime until) {
+        yieldsUntilMillis = until.millis();
+    }
+
+    void setSeq(long newSeq) {
+        seq = newSeq;
+    }
+
+    void setAttributes(InstanceAttributes newInstanceAttributes) {
+        if (!newInstanceAttributes.equals(attributes)) {
+            attributes = newInstanceAttributes;
+        }
+    }
+
+    void setHandle(RenewalHandle newRenewalHandle) {
+        handle = newRenewalHandle.number();
+    }
+
+    /** Records the claim of a foreign epoch; returns whether it is new. */
+    boolean recordForeignClaim(long claimed) {
+        boolean isNew = claimedForeignEpoch != claimed;
+        claimedForeignEpoch = claimed;
+        return isNew;
+    }
+
+    /** Epochs up to this one may have been granted to it, even if they are missing in the history of the pool. */
+    void setForgottenEpoch(long epoch) {
+        forgottenEpoch = Math.max(forgottenEpoch, epoch);
+    }
+
+    boolean mayHaveForgotten(long epoch) {
+        return epoch <= forgottenEpoch;
+    }
+
+    boolean isLive() {
+        return liveness == Liveness.LIVE;
+    }
+
+    boolean hasLeft() {
+        return liveness == Liveness.LEFT;
+    }
+
+    /** Whether it is live, and its scheduled check-in is at most half an interval late. */
+    boolean isFresh(ClusterTime now) {
+        return isLive() && now.millis() < staleAtMillis();
+    }
+
+    /** Time from which it is no longer fresh, unless it checks in. */
+    ClusterTime staleAt() {
+        return new ClusterTime(staleAtMillis());
+    }
+
+    private long staleAtMillis() {
+        return nextCheckInMillis + pool.settings().freshnessMillis() + 1;
+    }
+
+    /** Scheduled time of the next check-in. */
+    ClusterTime nextCheckIn() {
+        return new ClusterTime(nextCheckInMillis);
+    }
+
+    ClusterTime yieldsUntil() {
+        return new ClusterTime(yieldsUntilMillis);
+    }
+
+    boolean isYielding(ClusterTime now) {
+        return now.millis() < yieldsUntilMillis;
+    }
+
+    /** Reason why it is not eligible, as a phrase that follows its name. */
+    String whyNotEligible() {
+        if (isEvicted()) {
+            return "was evicted";
+        }
+        if (hasLeft()) {
+            return "has left";
+        }
+        if (!isLive()) {
+            return "is lost";
+        }
+        return cordon().isPresent() ? "is cordoned" : "is unelectable";
+    }
+
+    /** Whether it is live, electable, not cordoned and not evicted. */
+    boolean isEligible() {
+        return isLive() && attributes.electable() && cordon.isEmpty() && !isEvicted();
+    }
+
+    /** Time at which it has been eligible for {@code millis}; {@link ClusterTime#NEVER} if it is not eligible. */
+    ClusterTime eligibleFor(long millis) {
+        return eligibleSinceMillis == NOT_ELIGIBLE
+                ? ClusterTime.NEVER
+                : new ClusterTime(eligibleSinceMillis).plusMillis(millis);
+    }
+
+    /** Number of scheduled check-ins that it has missed. */
+    int missedCheckIns(ClusterTime now) {
+        long late = now.millis() - nextCheckInMillis;
+        long missed = late < 0 ? 0 : 1 + late / pool.settings().checkInIntervalMillis();
+        return (int) Math.min(Integer.MAX_VALUE, missed);
+    }
+
+    IncarnationInfo incarnationInfo() {
+        return new IncarnationInfo(incarnationHistory.current(), attributes.address());
+    }
+
+    Optional<Suspension> cordon() {
+        return cordon;
+    }
+
+    /** Whether its current incarnation was evicted. */
+    boolean isEvicted() {
+        return eviction.isPresent() && wasEvicted(incarnation());
+    }
+
+    /** Whether {@code run} is the incarnation that was evicted last. */
+    boolean wasEvicted(IncarnationId run) {
+        return eviction.isPresent() && eviction.get().incarnation().equals(run);
+    }
+
+    /** Whether {@code run} was evicted or replaced, and so is never accepted again. */
+    boolean isEnded(IncarnationId run) {
+        return wasEvicted(run) || incarnationHistory.isSuperseded(run);
+    }
+
+    /** Eviction of its current incarnation, if any. */
+    Optional<Eviction> eviction() {
+        return eviction.filter(ended -> isEvicted());
+    }
+
+    Optional<DuplicateId> duplicateId() {
+        return duplicateId;
+    }
+
+    ClusterTime lastCheckIn() {
+        return new ClusterTime(lastCheckInMillis);
+    }
+
+    ClusterTime liveSince() {
+        return new ClusterTime(liveSinceMillis);
+    }
+
+    int recentLosses(ClusterTime now) {
+        return lossHistory.countWithin(now, pool.settings().flapWindowMillis());
+    }
+
+    /** Whether its rank is the same at both times, if only time passes. */
+    boolean ranksEqually(ClusterTime one, ClusterTime other) {
+        return recentLosses(one) == recentLosses(other) && isYielding(one) == isYielding(other);
+    }
+
+    Pool pool() {
+        return pool;
+    }
+
+    InstanceId id() {
+        return id;
+    }
+
+    IncarnationHistory incarnationHistory() {
+        return incarnationHistory;
+    }
+
+    IncarnationId incarnation() {
+        return incarnationHistory.current();
+    }
+
+    InstanceAttributes attributes() {
+        return attributes;
+    }
+
+    RenewalHandle handle() {
+        return handle == 0 ? RenewalHandle.NONE : new RenewalHandle(handle);
+    }
+
+    /** Number of its handle; 0 if it has none. */
+    long handleNumber() {
+        return handle;
+    }
+
+    long seq() {
+        return seq;
+    }
+
+    /**
+     * Recent times at which an instance was lost. Most instances never are, and share {@link #NONE}.
+     *
+     * @param timesMillis oldest first, {@link #MAX} at most
+     */
+    record LossHistory(List<Long> timesMillis) {
+
+        static final int MAX = 16;
+
+        static final LossHistory NONE = new LossHistory(List.of());
+
+        static LossHistory of(List<Long> timesMillis) {
+            return timesMillis.isEmpty() ? NONE : new LossHistory(List.copyOf(timesMillis));
+        }
+
+        LossHistory withLoss(ClusterTime when, long windowMillis) {
+            List<Long> next = new ArrayList<>(timesMillis);
+            next.removeIf(time -> time + windowMillis <= when.millis());
+            next.add(when.millis());
+            if (next.size() > MAX) {
+                next.remove(0);
+            }
+            return of(next);
+        }
+
+        int countWithin(ClusterTime now, long windowMillis) {
+            int count = 0;
+            for (int i = 0; i < timesMillis.size(); i++) {
+                if (timesMillis.get(i) + windowMillis > now.millis()) {
+                    count++;
+                }
+            }
+            return count;
+        }
+    }
+}

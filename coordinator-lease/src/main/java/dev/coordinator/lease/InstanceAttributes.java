@@ -1,0 +1,86 @@
+package dev.coordinator.lease;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Attributes that an instance reports.
+ *
+ * @param electable whether it may be primary
+ * @param unelectableReason the reported reason if not; may be empty
+ * @param priority higher is preferred
+ * @param address where the application is reached; may be empty; not interpreted
+ * @param labels in order of key; not interpreted
+ * @param info opaque bytes for operators and tools
+ */
+public record InstanceAttributes(
+        boolean electable,
+        String unelectableReason,
+        int priority,
+        String address,
+        SortedMap<String, String> labels,
+        Info info) {
+
+    /** Default attributes: electable, priority 0, all others empty. */
+    public static final InstanceAttributes DEFAULT =
+            new InstanceAttributes(true, "", 0, "", Collections.emptySortedMap(), Info.NONE);
+
+    public InstanceAttributes {
+        labels = labels.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    }
+
+    public InstanceAttributes withElectable(boolean value, String reason) {
+        return new InstanceAttributes(value, reason, priority, address, labels, info);
+    }
+
+    public InstanceAttributes withPriority(int value) {
+        return new InstanceAttributes(electable, unelectableReason, value, address, labels, info);
+    }
+
+    public InstanceAttributes withAddress(String value) {
+        return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info);
+    }
+
+    /** Opaque bytes that an instance reports, for operators and tools. */
+    public static final class Info {
+
+        public static final Info NONE = new Info(new byte[0]);
+
+        private final byte[] bytes;
+
+        private Info(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        public static Info of(byte[] bytes) {
+            return bytes.length == 0 ? NONE : new Info(bytes.clone());
+        }
+
+        public byte[] toBytes() {
+            return bytes.clone();
+        }
+
+        public int size() {
+            return bytes.length;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Info info && Arrays.equals(bytes, info.bytes);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(bytes);
+        }
+
+        @Override
+        public String toString() {
+            return bytes.length + " bytes";
+        }
+    }
+}

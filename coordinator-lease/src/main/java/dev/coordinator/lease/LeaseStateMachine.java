@@ -1,0 +1,429 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State machine of all pools: applies the entries of the log.
+ *
+ * <p>Deterministic: equal states and equal entries give equal states, results and changes, in the same order (S8). Not
+ * thread-safe.
+ */
+public final class LeaseStateMachine {
+
+    private final Pools pools;
+    private final IdAllocator idAllocator;
+    private ClusterTime time = ClusterTime.ZERO;
+    private long newestWallMillis;
+    private long checkIns;
+
+    /** Creates the empty state of a new cluster. */
+    public LeaseStateMachine() {
+        this(ClusterLimits.FIXED);
+    }
+
+    /** Creates a state with other limits, for tests. Snapshots do not contain the limits. */
+    LeaseStateMachine(ClusterLimits clusterLimits) {
+        this(clusterLimits, RulesVersion.V1);
+    }
+
+    LeaseStateMachine(ClusterLimits clusterLimits, RulesVersion rules) {
+        this.pools = new Pools(clusterLimits, ClusterTime.ZERO);
+        this.idAllocator = new IdAllocator(rules);
+    }
+
+    private LeaseStateMachine(StateSnapshot snapshot) {
+        pools = new Pools(ClusterLimits.FIXED, snapshot.quietUntil());
+        idAllocator = IdAllocator.from(snapshot);
+        time = snapshot.time();
+        newestWallMillis = snapshot.newestWallMillis();
+        snapshot.pools().forEach(this::restore);
+    }
+
+    /** Restores the state from a snapshot. */
+    public static LeaseStateMachine from(StateSnapshot snapshot) {
+        return new LeaseStateMachine(snapshot);
+    }
+
+    /** Adds the next pool of a snapshot, in order of name, after the state was restored without pools. */
+    public void restore(PoolSnapshot snapshot) {
+        Pool pool = Pool.from(snapshot);
+        pool.instances().forEach(idAllocator::register);
+        pools.restore(pool, time);
+    }
+
+    /** Creates a complete snapshot immediately. */
+    public StateSnapshot snapshot() {
+        return snapshot(pools.all().stream().map(Pool::snapshot).toList());
+    }
+
+    /** Creates a snapshot of one pool. {@link #from} turns it into a state that can be read while this one changes. */
+    public Optional<StateSnapshot> snapshotOf(PoolName name) {
+        return pools.find(name).map(pool -> snapshot(List.of(pool.snapshot())));
+    }
+
+    private StateSnapshot snapshot(List<PoolSnapshot> snapshots) {
+        return new StateSnapshot(
+                time,
+                newestWallMillis,
+                pools.quietUntil(),
+                idAllocator.rules(),
+                idAllocator.lastEpoch(),
+                idAllocator.lastHandle(),
+                idAllocator.lastNonce(),
+                idAllocator.possiblyGrantedEpochs(),
+                snapshots);
+    }
+
+    /**
+     * Starts a snapshot that is created while the state continues to change. The caller must end it.
+     *
+     * @param encoder encoder of the pools
+     */
+    public IncrementalSnapshot beginSnapshot(Function<PoolSnapshot, byte[]> encoder) {
+        return pools.beginSnapshot(snapshot(List.of()), encoder);
+    }
+
+    /**
+     * Applies one log entry: first all deadlines that have passed by its time, then its commands in order.
+     *
+     * @param entryTimestamp time of the entry; if it is before that of an earlier entry, the earlier entry's time is used
+     * @param changes receives every change, in order
+     * @return one result for each command, in order
+     */
+    public List<CommandResult> apply(EntryTimestamp entryTimestamp, List<Command> commands, Consumer<Change> changes) {
+        return apply(entryTimestamp, commands, changes, RenewalListener.UNMEASURED);
+    }
+
+    /** Applies one log entry, and reports each renewal to {@code renewalListener}. */
+    public List<CommandResult> apply(
+            EntryTimestamp entryTimestamp,
+            List<Command> commands,
+            Consumer<Change> changes,
+            RenewalListener renewalListener) {
+        time = ClusterTime.later(time, entryTimestamp.time());
+        newestWallMillis = Math.max(newestWallMillis, entryTimestamp.wallMillis());
+        ApplyContext context =
+                new ApplyContext(time, entryTimestamp.wallMillis(), idAllocator, changes, renewalListener);
+        pools.applyDue(context);
+        CommandProcessor processor = new CommandProcessor(context, pools);
+        List<CommandResult> commandResults = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            checkIns += command instanceof Command.Renewal || command instanceof Command.CheckIn ? 1 : 0;
+            commandResults.add(processor.process(command));
+        }
+        return commandResults;
+    }
+
+    /** Time of the last applied entry. */
+    public ClusterTime time() {
+        return time;
+    }
+
+    public RulesVersion rules() {
+        return idAllocator.rules();
+    }
+
+    /**
+     * Returns the command that the first leader of a new cluster must append, so that the cluster starts with the
+     * newest rules. Empty once any entry was applied, because an existing cluster may have nodes that do not support
+     * these rules.
+     */
+    public Optional<Command> initialCommand() {
+        boolean isNew = newestWallMillis == 0 && time.equals(ClusterTime.ZERO) && pools.size() == 0;
+        return isNew ? Optional.of(new Command.RaiseRules(RulesVersion.latest())) : Optional.empty();
+    }
+
+    /** Time of the next deadline, or earlier; empty if there is no deadline. */
+    public Optional<ClusterTime> nextDue() {
+        ClusterTime next = pools.nextDeadline();
+        return next.equals(ClusterTime.NEVER) ? Optional.empty() : Optional.of(next);
+    }
+
+    public int pools() {
+        return pools.size();
+    }
+
+    /** Number of instances in all pools. */
+    public int instances() {
+        return idAllocator.instances();
+    }
+
+    /**
+     * Number of check-ins applied by this node, including rejected ones. Not part of the replicated state or of
+     * snapshots.
+     */
+    public long checkIns() {
+        return checkIns;
+    }
+
+    public Optional<PoolView> view(PoolName name) {
+        return pools.find(name).map(pool -> PoolView.of(pool, time));
+    }
+
+    /** History of a pool, oldest change first, with at least its last 64 grants. */
+    public Optional<List<Change>> history(PoolName name) {
+        return pools.find(name).map(Pool::history);
+    }
+
+    /**
+     * Forecasts what would happen if the primary of a pool failed now. Simulated on a copy; does not change the state.
+     */
+    public Optional<Explanation> explain(PoolName name) {
+        return pools.find(name)
+                .map(pool -> new FailoverForecast(pool, time, newestWallMillis, idAllocator.rules()).explain());
+    }
+
+    /** Dry run of a change of settings: returns the rejection or the resulting settings, and changes nothing. */
+    public CommandResult previewSettings(PoolName name, SettingsOverrides change) {
+        return SettingsProcessor.preview(pools, name, change);
+    }
+
+    /**
+     * Lists pools in order of name.
+     *
+     * @param prefix of the names; may be empty
+     * @param after returns only pools after this name
+     * @param max maximum number of pools
+     */
+    public List<PoolView> list(String prefix, Optional<PoolName> after, int max) {
+        List<PoolView> views = new ArrayList<>();
+        for (Pool pool : pools.from(prefix, after).values()) {
+            if (views.size() == max || !pool.name().value().startsWith(prefix)) {
+                break;
+            }
+            views.add(PoolView.of(pool, time));
+        }
+        return views;
+    }
+
+    public Optional<InstanceView> instance(PoolName name, InstanceId id) {
+        return pools.find(name).flatMap(pool -> pool.instance(id)).map(instance -> InstanceView.of(instance, time));
+    }
+
+    /**
+     * Adds pools to the statistics, in order of name.
+     *
+     * @param after adds only pools after this name
+     * @param max maximum number of pools
+     * @return the last pool added, if there may be more; otherwise empty
+     */
+    public Optional<PoolName> addStatistics(Optional<PoolName> after, int max, StateStatistics stateStatistics) {
+        int counted = 0;
+        for (Pool pool : pools.from("", after).values()) {
+            stateStatistics.add(pool);
+            counted++;
+            if (counted == max) {
+                return Optional.of(pool.name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Lists up to {@code max} instances of a pool in order of id, starting after {@code after}. */
+    public Optional<List<InstanceView>> instances(PoolName name, Optional<InstanceId> after, int max) {
+        return pools.find(name).map(pool -> {
+            List<Instance> rest = pool.instancesAfter(after);
+            return rest.stream()
+                    .limit(max)
+                    .map(instance -> InstanceView.of(instance, time))
+                    .toList();
+        });
+    }
+
+    /** Listener for renewals, for metrics. Must not block or throw. */
+    @FunctionalInterface
+    public interface RenewalListener {
+
+        /** Ignores all renewals. */
+        RenewalListener UNMEASURED = (leftMillis, ttlMillis) -> {};
+
+        /**
+         * Called when a check-in has renewed a lease.
+         *
+         * @param leftMillis remaining time before the renewal, in cluster time
+         * @param ttlMillis remaining time after the renewal
+         */
+        void renewed(long leftMillis, long ttlMillis);
+    }
+
+    /**
+     * Limits of the whole cluster. They are constants and not settings of a node, because results depend on them and
+     * must be the same on every node (S8). Decision record 0017 explains this, and how to change them.
+     *
+     * @param pools maximum number of pools
+     * @param instancesPerPool maximum number of instances that a pool remembers
+     */
+    public record ClusterLimits(int pools, int instancesPerPool) {
+
+        /**
+         * Maximum TTL of a lease, for all settings: three times the maximum check-in interval. After a recovery no
+         * lease is granted for this time.
+         */
+        public static final long MAX_LEASE_MILLIS = 3 * 3_600_000L;
+
+        public static final ClusterLimits FIXED = new ClusterLimits(1_000_000, 1_000);
+    }
+
+    /**
+     * Timestamp of a log entry, taken from the leader's clocks when the entry was completed.
+     *
+     * @param time cluster time, below {@link #LIMIT_MILLIS}; used by all rules
+     * @param wallMillis wall clock in milliseconds since 1970; for display, and to convert the time of a scheduled
+     *     switchover
+     */
+    public record EntryTimestamp(ClusterTime time, long wallMillis) {
+
+        /** Exclusive. Low enough that no deadline overflows. */
+        public static final long LIMIT_MILLIS = 1L << 53;
+
+        public EntryTimestamp {
+            if (time.millis() >= LIMIT_MILLIS) {
+                throw new IllegalArgumentException("a timestamp must be below 2^53 ms, not " + time);
+            }
+        }
+    }
+
+    /** Processor of the commands of one log entry: passes each to the processor of its kind. */
+    static final class CommandProcessor {
+
+        private final IdAllocator idAllocator;
+        private final CheckInProcessor checkIns;
+        private final LeaveProcessor leaves;
+        private final SettingsProcessor settings;
+        private final ApplyContext context;
+        private final Pools pools;
+
+        CommandProcessor(ApplyContext context, Pools pools) {
+            this.context = context;
+            this.pools = pools;
+            this.idAllocator = context.idAllocator();
+            this.checkIns = new CheckInProcessor(context, pools);
+            this.leaves = new LeaveProcessor(context, pools);
+            this.settings = new SettingsProcessor(context, pools);
+        }
+
+        CommandResult process(Command command) {
+            if (command instanceof Command.Renewal renewal) {
+                return checkIns.renew(renewal);
+            }
+            if (command instanceof Command.CheckIn checkIn) {
+                return checkIns.checkIn(checkIn);
+            }
+            if (command instanceof Command.Leave leave) {
+                return leaves.leave(leave);
+            }
+            if (command instanceof Command.SetPoolSettings change) {
+                return settings.apply(change);
+            }
+            if (command instanceof Command.Operate operate) {
+                return operate(operate);
+            }
+            if (command instanceof Command.RaiseRules raise) {
+                idAllocator.raiseRules(raise.to());
+                return CommandResult.BARRIER_PASSED;
+            }
+            if (command instanceof Command.Barrier) {
+                return CommandResult.BARRIER_PASSED;
+            }
+            throw new IllegalStateException("no processor for " + command);
+        }
+
+        private CommandResult operate(Command.Operate operate) {
+            Optional<Pool> known = pools.find(operate.pool());
+            if (known.isEmpty()) {
+                return CommandResult.Rejected.unknownPool(operate.pool());
+            }
+            CommandResult commandResult =
+                    new OperationProcessor(context, known.get(), operate.requester()).process(operate.operation());
+            pools.reschedule(context, known.get());
+            return commandResult;
+        }
+    }
+
+    /**
+     * Snapshot of the state at one moment, created while the state continues to change. Pools are copied one after the
+     * other, and a pool that is about to change is copied first (copy on write). So no command waits until a million
+     * instances are copied. Copies are kept encoded to save memory, because most pools may change before their turn.
+     *
+     * <p>Belongs to the {@link LeaseStateMachine} that created it, and must be protected by the same lock.
+     */
+    public static final class IncrementalSnapshot {
+
+        private static final Comparator<Pool> BY_NAME = Comparator.comparing(Pool::name);
+
+        private final StateSnapshot header;
+        private final Pool[] pools;
+        private final Function<PoolSnapshot, byte[]> encoder;
+        private final byte[] @Nullable [] encodedEarly;
+        private final Collection<IncrementalSnapshot> open;
+        private int next;
+
+        /**
+         * Creates the snapshot and adds it to {@code open}, until it ends.
+         *
+         * @param pools in order of name
+         */
+        IncrementalSnapshot(
+                StateSnapshot header,
+                Collection<Pool> pools,
+                Function<PoolSnapshot, byte[]> encoder,
+                Collection<IncrementalSnapshot> open) {
+            this.header = header;
+            this.pools = pools.toArray(Pool[]::new);
+            this.encoder = encoder;
+            this.encodedEarly = new byte[this.pools.length][];
+            this.open = open;
+            open.add(this);
+        }
+
+        /** The snapshot without its pools. */
+        public StateSnapshot header() {
+            return header;
+        }
+
+        public int pools() {
+            return pools.length;
+        }
+
+        /**
+         * Returns the next pools, in order of name; empty after the last one.
+         *
+         * @param instances approximate number of instances in the returned pools; each pool counts as one more
+         */
+        public List<byte[]> next(int instances) {
+            List<byte[]> snapshots = new ArrayList<>();
+            for (int room = instances; room > 0 && next < pools.length; next++) {
+                byte[] snapshot = encodedEarly[next];
+                encodedEarly[next] = null;
+                snapshots.add(snapshot == null ? encoder.apply(pools[next].snapshot()) : snapshot);
+                room -= 1 + pools[next].instances().size();
+            }
+            return snapshots;
+        }
+
+        /**
+         * Ends the snapshot. Must be called when it is complete or no longer needed: until then every change needs memory.
+         */
+        public void close() {
+            open.remove(this);
+        }
+
+        /** Must be called before a pool changes. Pools created after the start of the snapshot are not part of it. */
+        void beforeChange(Pool pool) {
+            int index = Arrays.binarySearch(pools, pool, BY_NAME);
+            if (index >= next && encodedEarly[index] == null && pools[index] == pool) {
+                encodedEarly[index] = encoder.apply(pool.snapshot());
+            }
+        }
+    }
+}

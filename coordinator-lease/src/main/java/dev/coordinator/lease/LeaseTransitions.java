@@ -1,0 +1,376 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.RankedCandidate;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.LeaseState.DrainCause;
+import dev.coordinator.lease.LeaseState.LeaseGrant;
+import java.util.List;
+import java.util.Optional;
+
+/** Transitions of the lease of one pool. All changes of {@link LeaseState} are made here or by an operation. */
+final class LeaseTransitions {
+
+    private final ApplyContext context;
+    private final Pool pool;
+
+    LeaseTransitions(ApplyContext context, Pool pool) {
+        this.context = context;
+        this.pool = pool;
+    }
+
+    /** Applies all passed deadlines: of instances, leases, pauses, cordons and designations. */
+    void applyDue() {
+        pool.instances().forEach(this::applyDue);
+        endPauseIfOver();
+        endQuietPeriodIfOver();
+        if (!pool.leaseDeadline().isAfter(context.now())) {
+            expire();
+        }
+        revalidate();
+        leaveBootstrapIfReady();
+        fillVacancy();
+    }
+
+    private void applyDue(Instance instance) {
+        instance.markLostIfDue(context.now());
+        if (instance.cordon().map(Suspension::until).filter(this::isOver).isPresent()) {
+            instance.setCordon(context.now(), Optional.empty());
+            Optional<InstanceId> id = Optional.of(instance.id());
+            pool.recordChange(context, ChangeKind.UNCORDONED, Trigger.of(ChangeCause.LAPSED), id, id, 0);
+        }
+    }
+
+    private void endPauseIfOver() {
+        if (pool.pause().map(Suspension::until).filter(this::isOver).isPresent()) {
+            pool.setPause(Optional.empty());
+            pool.recordChange(
+                    context, ChangeKind.RESUMED, Trigger.of(ChangeCause.LAPSED), Optional.empty(), Optional.empty(), 0);
+        }
+    }
+
+    /** Ends the time in which an unknown lease could still be valid. */
+    private void endQuietPeriodIfOver() {
+        if (pool.leaseState() instanceof LeaseState.Quiet quiet && isOver(quiet.until())) {
+            pool.setLeaseState(new LeaseState.Vacant(quiet.until(), quiet.trigger(), Optional.empty()));
+            waitForCandidates();
+        } else if (pool.leaseState() instanceof LeaseState.Deleted deleted && isOver(deleted.until())) {
+            pool.setLeaseState(LeaseState.Vacant.first(deleted.until()));
+            waitForCandidates();
+        }
+    }
+
+    /** Lets a pool that never had a primary wait for its minimum number of candidates. */
+    void waitForCandidates() {
+        if (pool.lastPrimary().isEmpty()
+                && pool.leaseState() instanceof LeaseState.Vacant vacant
+                && vacant.target().isEmpty()
+                && pool.settings().minCandidates() > 1) {
+            pool.setLeaseState(new LeaseState.Bootstrapping(vacant.since()));
+        }
+    }
+
+    void leaveBootstrapIfReady() {
+        if (pool.leaseState() instanceof LeaseState.Bootstrapping boot) {
+            long candidates =
+                    pool.instances().stream().filter(Instance::isEligible).count();
+            if (candidates >= pool.settings().minCandidates() || isOver(pool.leaseStateDeadline())) {
+                pool.setLeaseState(LeaseState.Vacant.first(boot.since()));
+            }
+        }
+    }
+
+    private void expire() {
+        LeaseGrant leaseGrant = pool.held().orElseThrow().grant();
+        int missed = pool.instance(leaseGrant.primary())
+                .filter(pool::isHeldBy)
+                .map(instance -> instance.missedCheckIns(context.now()))
+                .orElse(0);
+        endLease(Trigger.of(ChangeCause.EXPIRED).withMissedCheckIns(missed));
+    }
+
+    /**
+     * Ends the held lease; the caller is responsible for the right to do so (S5). If this completes a drain, the
+     * trigger of the drain becomes that of the next grant, and the holder ranks last for one interval. An evicted
+     * incarnation ends with its lease.
+     */
+    LeaseState.Vacant endLease(Trigger how) {
+        LeaseState.Held held = pool.held().orElseThrow();
+        LeaseGrant leaseGrant = held.grant();
+        ClusterTime since = ClusterTime.earlier(context.now(), held.deadline());
+        Optional<Instance> holder = pool.instance(leaseGrant.primary()).filter(pool::isHeldBy);
+        LeaseState.Vacant vacancy = new LeaseState.Vacant(since, how, Optional.empty());
+        if (pool.leaseState() instanceof LeaseState.Draining draining) {
+            vacancy = new LeaseState.Vacant(
+                    since, draining.trigger().withMissedCheckIns(how.missedCheckIns()), draining.successor());
+            holder.ifPresent(this::yieldForOneInterval);
+        }
+        pool.setLeaseState(vacancy);
+        holder.filter(Instance::isEvicted).ifPresent(this::endIncarnation);
+        recordVacated(how, leaseGrant.primary(), leaseGrant.epoch().number());
+        return vacancy;
+    }
+
+    /** Ends the incarnation of an instance, and revokes its handle. */
+    void endIncarnation(Instance instance) {
+        context.idAllocator().revokeHandle(instance);
+        instance.markLeft(context.now());
+    }
+
+    private void recordVacated(Trigger how, InstanceId from, long epoch) {
+        pool.recordChange(
+                context,
+                new Change(
+                        pool.name(),
+                        ChangeKind.VACATED,
+                        how,
+                        Optional.of(from),
+                        Optional.empty(),
+                        epoch,
+                        context.wallMillis(),
+                        0,
+                        pool.primarySilentForMillis(context.now()),
+                        0,
+                        ranking().explainIneligible()));
+    }
+
+    void yieldForOneInterval(Instance instance) {
+        instance.setYieldsUntil(context.now().plusMillis(pool.settings().checkInIntervalMillis()));
+    }
+
+    /** Checks whether the designated instance can still get the lease, or the planned drain can continue. */
+    void revalidate() {
+        if (pool.leaseState() instanceof LeaseState.Designated designated && !isStillValid(designated)) {
+            replaceDesignated(designated);
+        } else if (pool.leaseState() instanceof LeaseState.Draining draining
+                && draining.cause().isPlanned()) {
+            revalidate(draining);
+        }
+    }
+
+    private boolean isStillValid(LeaseState.Designated designated) {
+        return pool.instance(designated.instance())
+                .filter(instance -> instance.incarnation().equals(designated.incarnation()))
+                .filter(instance -> instance.isFresh(context.now()) && ranking().mayBecomePrimary(instance))
+                .isPresent();
+    }
+
+    private void revalidate(LeaseState.Draining draining) {
+        if (isOver(draining.callOffAt())) {
+            callOff(draining, Trigger.of(ChangeCause.TIMED_OUT));
+        } else if (draining.successor()
+                .flatMap(pool::instance)
+                .filter(Instance::isEligible)
+                .isEmpty()) {
+            callOff(draining, Trigger.of(ChangeCause.TARGET_LOST));
+        } else if (draining.cause() == DrainCause.FAILBACK && pool.pause().isPresent()) {
+            callOff(draining, Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED));
+        }
+    }
+
+    /**
+     * The designated instance checked in and does not accept the lease: designates another fresh one, if there is any.
+     */
+    void decline(Instance instance) {
+        if (pool.leaseState() instanceof LeaseState.Designated designated
+                && designated.instance().equals(instance.id())) {
+            ranking()
+                    .chooseOther(instance)
+                    .ifPresent(other -> designate(
+                            other, designated.vacancy(), Trigger.of(ChangeCause.NO_SHOW), Optional.of(instance.id())));
+        }
+    }
+
+    private void replaceDesignated(LeaseState.Designated designated) {
+        Trigger trigger = reasonDropped(designated.instance());
+        pool.setLeaseState(designated.vacancy());
+        Optional<Instance> chosen = ranking().choose();
+        if (chosen.isPresent()) {
+            designate(chosen.get(), designated.vacancy(), trigger, Optional.of(designated.instance()));
+        } else {
+            recordVacated(trigger, designated.instance(), 0);
+        }
+    }
+
+    /** Reason why the designated instance was dropped. */
+    private Trigger reasonDropped(InstanceId designated) {
+        Optional<Instance> known =
+                pool.instance(designated).filter(instance -> !instance.hasLeft() || instance.isEvicted());
+        if (known.isEmpty()) {
+            return Trigger.of(ChangeCause.LEFT);
+        }
+        Instance instance = known.get();
+        if (instance.eviction().isPresent()) {
+            return Trigger.requestedBy(instance.eviction().get().requester(), ChangeCause.EVICTED);
+        }
+        if (instance.cordon().isPresent()) {
+            return Trigger.requestedBy(instance.cordon().get().requester(), ChangeCause.CORDONED);
+        }
+        if (!instance.attributes().electable()) {
+            return Trigger.withComment(
+                    ChangeCause.UNELECTABLE, instance.attributes().unelectableReason());
+        }
+        return ranking().mayBecomePrimary(instance) || pool.pause().isEmpty()
+                ? Trigger.of(ChangeCause.NO_SHOW)
+                : Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED);
+    }
+
+    /** Designates the best fresh candidate of a vacant pool, if there is any. */
+    void fillVacancy() {
+        if (pool.leaseState() instanceof LeaseState.Vacant vacancy) {
+            ranking().choose().ifPresent(chosen -> designate(chosen, vacancy, vacancy.trigger(), pool.lastPrimary()));
+        }
+    }
+
+    private void designate(Instance chosen, LeaseState.Vacant vacancy, Trigger trigger, Optional<InstanceId> from) {
+        List<RankedCandidate> rankedCandidates = ranking().explain(chosen);
+        pool.setLeaseState(new LeaseState.Designated(chosen.id(), chosen.incarnation(), vacancy));
+        pool.recordChange(
+                context,
+                new Change(
+                        pool.name(),
+                        ChangeKind.DESIGNATED,
+                        trigger,
+                        from,
+                        Optional.of(chosen.id()),
+                        0,
+                        context.wallMillis(),
+                        0,
+                        rankedCandidates));
+    }
+
+    /**
+     * Grants the lease to an instance. Allowed only in response to its own check-in (S3). After a move by an operator,
+     * failback is suspended for some time.
+     */
+    void grant(Instance instance, LeaseState.Vacant vacancy) {
+        List<RankedCandidate> rankedCandidates = ranking().explain(instance);
+        Optional<InstanceId> from = pool.lastPrimary();
+        if (vacancy.target().isPresent() && pool.isTargetChosenByOperator()) {
+            suspendFailback();
+        }
+        LeaseGrant leaseGrant = new LeaseGrant(
+                instance.id(),
+                instance.incarnation(),
+                context.idAllocator().nextEpoch(),
+                context.now(),
+                context.wallMillis());
+        pool.setGrantedLease(new LeaseState.Held(
+                leaseGrant, context.now().plusMillis(pool.settings().leaseTtlMillis()), false));
+        pool.recordChange(
+                context,
+                new Change(
+                        pool.name(),
+                        ChangeKind.GRANTED,
+                        vacancy.trigger(),
+                        from,
+                        Optional.of(instance.id()),
+                        leaseGrant.epoch().number(),
+                        context.wallMillis(),
+                        context.now().millisSince(vacancy.since()),
+                        pool.primarySilentForMillis(context.now()),
+                        0,
+                        rankedCandidates));
+        if (context.usesRules(RulesVersion.V2)) {
+            pool.recordPrimaryCheckIn(context.now());
+        }
+    }
+
+    void renew(LeaseState.Held held, boolean byClaim) {
+        pool.setLeaseState(extend(held, byClaim));
+    }
+
+    private LeaseState.Held extend(LeaseState.Held held, boolean byClaim) {
+        long ttl = pool.settings().leaseTtlMillis();
+        context.renewalListener().renewed(held.deadline().millisSince(context.now()), ttl);
+        return held.renewed(context.now(), ttl, byClaim);
+    }
+
+    /**
+     * Renews the lease during a planned drain. The drain timeout starts with the first response that asks the holder to
+     * stop.
+     */
+    LeaseState.Draining renew(LeaseState.Draining draining, boolean byClaim) {
+        LeaseState.Held renewed = extend(draining.held(), byClaim);
+        ClusterTime callOffAt = draining.callOffAt().equals(ClusterTime.NEVER)
+                ? context.now().plusMillis(pool.settings().drainTimeoutMillis())
+                : draining.callOffAt();
+        LeaseState.Draining next = draining.with(renewed).with(callOffAt);
+        pool.setLeaseState(next);
+        return next;
+    }
+
+    /** Asks the holder to stop; {@code successor} is the next primary, if given. */
+    LeaseState.Draining drain(LeaseState.Held held, DrainCause cause, Trigger trigger, Optional<InstanceId> successor) {
+        return drain(new LeaseState.Draining(held, cause, trigger, successor, ClusterTime.NEVER));
+    }
+
+    LeaseState.Draining drain(LeaseState.Draining draining) {
+        pool.setLeaseState(draining);
+        LeaseGrant leaseGrant = draining.held().grant();
+        pool.recordChange(
+                context,
+                ChangeKind.DRAINING,
+                draining.trigger(),
+                Optional.of(leaseGrant.primary()),
+                draining.successor(),
+                leaseGrant.epoch().number());
+        return draining;
+    }
+
+    /**
+     * Calls off a drain: the primary stays, with an unchanged deadline. After a planned drain, failback is suspended
+     * for some time.
+     */
+    LeaseState.Held callOff(LeaseState.Draining draining, Trigger trigger) {
+        LeaseGrant leaseGrant = draining.held().grant();
+        boolean dropsSwitchover = draining.cause().endsWhenEligible()
+                && draining.successor().isPresent()
+                && pool.isTargetChosenByOperator()
+                && context.usesRules(RulesVersion.V2);
+        pool.setLeaseState(draining.held());
+        if (!draining.cause().endsWhenEligible()) {
+            suspendFailback();
+        }
+        pool.recordChange(
+                context,
+                ChangeKind.DRAIN_CALLED_OFF,
+                trigger,
+                Optional.of(leaseGrant.primary()),
+                Optional.of(leaseGrant.primary()),
+                leaseGrant.epoch().number());
+        if (dropsSwitchover) {
+            Trigger why = Trigger.requestedBy(draining.trigger().requester(), trigger.cause());
+            pool.recordChange(context, ChangeKind.SWITCHOVER_DROPPED, why, Optional.empty(), draining.successor(), 0);
+        }
+        return draining.held();
+    }
+
+    private void suspendFailback() {
+        long millis = Math.max(pool.settings().holdDownMillis(), pool.settings().drainTimeoutMillis());
+        pool.setFailbackNotBefore(context.now().plusMillis(millis));
+    }
+
+    /** Starts a failback, if an instance of higher priority has been healthy for the hold-down time. */
+    void startFailbackIfDue() {
+        Optional<Instance> holder = pool.holderSubjectToFailback();
+        if (holder.isPresent() && holder.get().isFresh(context.now()) && isOver(pool.failbackNotBefore())) {
+            ranking()
+                    .chooseForFailback(holder.get())
+                    .ifPresent(better -> drain(
+                            pool.held().orElseThrow(),
+                            DrainCause.FAILBACK,
+                            Trigger.of(ChangeCause.FAILBACK),
+                            Optional.of(better.id())));
+        }
+    }
+
+    private Ranking ranking() {
+        return new Ranking(pool, context.now());
+    }
+
+    private boolean isOver(ClusterTime until) {
+        return !until.isAfter(context.now());
+    }
+}

@@ -1,0 +1,66 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import java.util.Optional;
+
+/** Processor of leave requests: ends one run of an instance, and the lease that it holds. */
+final class LeaveProcessor {
+
+    private final ApplyContext context;
+    private final Pools pools;
+    private final IdAllocator idAllocator;
+
+    LeaveProcessor(ApplyContext context, Pools pools) {
+        this.context = context;
+        this.pools = pools;
+        this.idAllocator = context.idAllocator();
+    }
+
+    CommandResult leave(Command.Leave leave) {
+        Optional<Pool> known = pools.find(leave.pool());
+        if (known.isEmpty()) {
+            return CommandResult.Rejected.unknownPool(leave.pool());
+        }
+        Pool pool = known.get();
+        Optional<Instance> remembered = pool.instance(leave.instance());
+        if (remembered.isEmpty()) {
+            return CommandResult.Rejected.unknownInstance("instance_id", leave.instance());
+        }
+        Instance instance = remembered.get();
+        if (!leave.incarnation().equals(instance.incarnation())) {
+            RejectionReason why = leave.incarnation().isBare()
+                    ? RejectionReason.INCARNATION_REQUIRED
+                    : RejectionReason.WRONG_INCARNATION;
+            return CommandResult.Rejected.of(
+                    why,
+                    "incarnation",
+                    "the current incarnation of the instance",
+                    leave.incarnation().toString());
+        }
+        if (instance.hasLeft()) {
+            return new CommandResult.Left(Optional.empty());
+        }
+        if (!leave.incarnation().isBare() && leave.seq() <= instance.seq()) {
+            return CommandResult.Rejected.staleSequence(leave.seq(), instance.seq());
+        }
+        return endIncarnation(pool, instance, leave.seq());
+    }
+
+    private CommandResult endIncarnation(Pool pool, Instance instance, long seq) {
+        instance.setSeq(seq);
+        idAllocator.revokeHandle(instance);
+        instance.leave(context.now());
+        LeaseTransitions transitions = new LeaseTransitions(context, pool);
+        Optional<LeaseEpoch> ended = Optional.empty();
+        if (pool.isHeldBy(instance)) {
+            ended = pool.held().map(held -> held.grant().epoch());
+            transitions.endLease(Trigger.of(ChangeCause.LEFT));
+        }
+        transitions.revalidate();
+        transitions.fillVacancy();
+        pools.reschedule(context, pool);
+        return new CommandResult.Left(ended);
+    }
+}

@@ -1,0 +1,490 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.LeaseState.LeaseGrant;
+import dev.coordinator.lease.Pools.DeadlineQueue;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pool: its instances, its settings and the state of its lease, which {@link LeaseTransitions} changes.
+ *
+ * <p>{@link #nextDeadline} returns the next deadline. Processing a pool before its deadline has no effect, so it does not matter
+ * how often that is done (S8).
+ */
+final class Pool {
+
+    /** Maximum number of stored dual claims. */
+    static final int MAX_DUAL_CLAIMS = 8;
+
+    private final PoolName name;
+    private final Instances instances = new Instances();
+    private final ChangeHistory changeHistory = new ChangeHistory();
+    private SettingsOverrides settingsOverrides = SettingsOverrides.NONE;
+    private PoolSettings settings = PoolSettings.DEFAULT;
+    private LeaseState leaseState;
+    private Optional<InstanceId> lastPrimary = Optional.empty();
+    private ClusterTime primaryLastCheckIn = ClusterTime.ZERO;
+    private Optional<Suspension> pause = Optional.empty();
+    private Optional<ScheduledSwitchover> scheduledSwitchover = Optional.empty();
+    private ClusterTime failbackNotBefore = ClusterTime.ZERO;
+    private List<DualClaim> dualClaims = List.of();
+    private DeadlineQueue.@Nullable PoolDeadline entry;
+
+    Pool(PoolName name, LeaseState leaseState) {
+        this.name = name;
+        this.leaseState = leaseState;
+    }
+
+    static Pool from(PoolSnapshot snapshot) {
+        Pool pool = new Pool(snapshot.name(), snapshot.leaseState());
+        pool.settingsOverrides = snapshot.settingsOverrides();
+        pool.settings = snapshot.settingsOverrides().effective();
+        pool.lastPrimary = snapshot.lastPrimary();
+        pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
+        pool.pause = snapshot.pause();
+        pool.scheduledSwitchover = snapshot.scheduledSwitchover();
+        pool.failbackNotBefore = snapshot.failbackNotBefore();
+        pool.dualClaims = snapshot.dualClaims();
+        pool.changeHistory.restore(snapshot.history());
+        snapshot.instances().forEach(instance -> pool.instances.put(Instance.from(pool, instance)));
+        return pool;
+    }
+
+    PoolSnapshot snapshot() {
+        return new PoolSnapshot(
+                name,
+                settingsOverrides,
+                leaseState,
+                lastPrimary,
+                primaryLastCheckIn,
+                pause,
+                scheduledSwitchover,
+                failbackNotBefore,
+                dualClaims,
+                changeHistory.toList(),
+                instances.stream().map(Instance::snapshot).toList());
+    }
+
+    /** Current entry in the deadline queue, which sets it; null if there is none. */
+    DeadlineQueue.@Nullable PoolDeadline deadlineEntry() {
+        return entry;
+    }
+
+    void setDeadlineEntry(DeadlineQueue.@Nullable PoolDeadline newEntry) {
+        entry = newEntry;
+    }
+
+    /** Next time at which time alone has an effect, as far as known at {@code now}. */
+    ClusterTime nextDeadline(ClusterTime now) {
+        ClusterTime due = nextPoolDeadline(now);
+        for (Instance instance : instances) {
+            due = ClusterTime.earlier(due, nextDeadline(instance));
+        }
+        return due;
+    }
+
+    /** Next deadline of the pool itself, without those of its instances. */
+    ClusterTime nextPoolDeadline(ClusterTime now) {
+        ClusterTime due = ClusterTime.earlier(leaseStateDeadline(), failbackDeadline(now));
+        due = ClusterTime.earlier(due, pause.map(Suspension::until).orElse(ClusterTime.NEVER));
+        return ClusterTime.earlier(
+                due, scheduledSwitchover.map(ScheduledSwitchover::due).orElse(ClusterTime.NEVER));
+    }
+
+    /** Next deadline of an instance. */
+    ClusterTime nextDeadline(Instance instance) {
+        return instance.nextDeadline(isPrimaryOrDesignated(instance.id()));
+    }
+
+    /** Next time at which time alone changes the state of the lease. */
+    ClusterTime leaseStateDeadline() {
+        if (leaseState instanceof LeaseState.Designated designated) {
+            return instances.find(designated.instance()).map(Instance::staleAt).orElse(ClusterTime.ZERO);
+        }
+        if (leaseState instanceof LeaseState.Bootstrapping boot && settings.bootstrapWaitMillis() > 0) {
+            return boot.since().plusMillis(settings.bootstrapWaitMillis());
+        }
+        if (leaseState instanceof LeaseState.Draining draining) {
+            return ClusterTime.earlier(draining.callOffAt(), leaseDeadline());
+        }
+        if (leaseState instanceof LeaseState.Quiet quiet) {
+            return quiet.until();
+        }
+        if (leaseState instanceof LeaseState.Deleted deleted) {
+            return deleted.until();
+        }
+        if (leaseState instanceof LeaseState.Held
+                || leaseState instanceof LeaseState.Vacant
+                || leaseState instanceof LeaseState.Bootstrapping) {
+            return leaseDeadline();
+        }
+        throw new IllegalStateException("unknown case: " + leaseState);
+    }
+
+    /**
+     * Next time at which an instance of higher priority has been healthy for the hold-down time. Times in the past are
+     * ignored: they had no effect, and what is missing then is a check-in.
+     */
+    private ClusterTime failbackDeadline(ClusterTime now) {
+        Optional<Instance> holder = holderSubjectToFailback();
+        ClusterTime due = ClusterTime.NEVER;
+        if (holder.isPresent()) {
+            int priority = holder.get().attributes().priority();
+            for (Instance instance : instances) {
+                ClusterTime when = ClusterTime.later(
+                        ClusterTime.later(failbackNotBefore, instance.yieldsUntil()),
+                        instance.eligibleFor(settings.holdDownMillis()));
+                if (instance.attributes().priority() > priority
+                        && when.isAfter(now)
+                        && instance.staleAt().isAfter(when)) {
+                    due = ClusterTime.earlier(due, when);
+                }
+            }
+        }
+        return due;
+    }
+
+    /** Holder of the lease, if failback may move it to an instance of higher priority. */
+    Optional<Instance> holderSubjectToFailback() {
+        return settings.failback() && pause.isEmpty() && leaseState instanceof LeaseState.Held held
+                ? instance(held.grant().primary()).filter(this::isHeldBy)
+                : Optional.empty();
+    }
+
+    /** End of the lease; {@link ClusterTime#NEVER} without a holder. */
+    ClusterTime leaseDeadline() {
+        return held().map(LeaseState.Held::deadline).orElse(ClusterTime.NEVER);
+    }
+
+    void setLeaseState(LeaseState newLeaseState) {
+        leaseState = newLeaseState;
+    }
+
+    void setGrantedLease(LeaseState.Held held) {
+        leaseState = held;
+        lastPrimary = Optional.of(held.grant().primary());
+    }
+
+    void recordPrimaryCheckIn(ClusterTime now) {
+        primaryLastCheckIn = now;
+    }
+
+    /** Time since the last check-in of the previous primary while it held the lease; 0 if unknown. */
+    long primarySilentForMillis(ClusterTime now) {
+        return primaryLastCheckIn.equals(ClusterTime.ZERO) ? 0 : now.millisSince(primaryLastCheckIn);
+    }
+
+    void setPause(Optional<Suspension> newPause) {
+        pause = newPause;
+    }
+
+    void scheduleSwitchover(Optional<ScheduledSwitchover> newScheduledSwitchover) {
+        scheduledSwitchover = newScheduledSwitchover;
+    }
+
+    void setFailbackNotBefore(ClusterTime when) {
+        failbackNotBefore = when;
+    }
+
+    void addDualClaim(DualClaim dualClaim) {
+        List<DualClaim> next = new ArrayList<>(dualClaims);
+        next.add(dualClaim);
+        dualClaims = List.copyOf(next.subList(Math.max(0, next.size() - MAX_DUAL_CLAIMS), next.size()));
+    }
+
+    void setSettingsOverrides(SettingsOverrides newSet) {
+        settingsOverrides = newSet;
+        settings = newSet.effective();
+    }
+
+    void removeForgottenInstances(ApplyContext context) {
+        instances.removeIf(instance -> {
+            boolean over = instance.isRemovable(context.now()) && !isPrimaryOrDesignated(instance.id());
+            if (over) {
+                context.idAllocator().unregister(instance);
+            }
+            return over;
+        });
+    }
+
+    /** Resets everything but the name. */
+    void clear(ApplyContext context, LeaseState newLeaseState) {
+        instances.forEach(context.idAllocator()::unregister);
+        instances.clear();
+        changeHistory.clear();
+        setSettingsOverrides(SettingsOverrides.NONE);
+        leaseState = newLeaseState;
+        lastPrimary = Optional.empty();
+        primaryLastCheckIn = ClusterTime.ZERO;
+        pause = Optional.empty();
+        scheduledSwitchover = Optional.empty();
+        failbackNotBefore = ClusterTime.ZERO;
+        dualClaims = List.of();
+    }
+
+    /** Records a change that does not move the lease. */
+    void recordChange(
+            ApplyContext context,
+            ChangeKind kind,
+            Trigger trigger,
+            Optional<InstanceId> from,
+            Optional<InstanceId> to,
+            long epoch) {
+        recordChange(context, new Change(name, kind, trigger, from, to, epoch, context.wallMillis(), 0, List.of()));
+    }
+
+    void recordChange(ApplyContext context, Change change) {
+        if (change.kind().isKeptInHistory()) {
+            changeHistory.add(change).ifPresent(this::noteForgottenGrant);
+        }
+        context.changes().accept(change);
+    }
+
+    private void noteForgottenGrant(Change grant) {
+        grant.to().flatMap(this::instance).ifPresent(instance -> instance.setForgottenEpoch(grant.epoch()));
+    }
+
+    /**
+     * Adds an instance. An earlier instance with this id may have had any epoch until now, here or in a deleted pool of
+     * this name.
+     */
+    Instance addInstance(ApplyContext context, InstanceId id) {
+        Instance instance = new Instance(this, id);
+        instance.setForgottenEpoch(context.idAllocator().lastEpoch());
+        instances.put(instance);
+        context.idAllocator().register(instance);
+        return instance;
+    }
+
+    /** Whether the current incarnation of this instance holds the lease. */
+    boolean isHeldBy(Instance instance) {
+        LeaseGrant leaseGrant = grant();
+        return leaseGrant != null
+                && leaseGrant.primary().equals(instance.id())
+                && leaseGrant.incarnation().equals(instance.incarnation());
+    }
+
+    /** Whether any incarnation of this instance holds the lease. */
+    boolean isPrimary(InstanceId id) {
+        LeaseGrant leaseGrant = grant();
+        return leaseGrant != null && leaseGrant.primary().equals(id);
+    }
+
+    /** Current grant, or null. Called several times for every check-in, so it must not allocate. */
+    private @Nullable LeaseGrant grant() {
+        if (leaseState instanceof LeaseState.Held held) {
+            return held.grant();
+        }
+        return leaseState instanceof LeaseState.Draining draining
+                ? draining.held().grant()
+                : null;
+    }
+
+    /** Held lease, including one that is draining. */
+    Optional<LeaseState.Held> held() {
+        if (leaseState instanceof LeaseState.Held held) {
+            return Optional.of(held);
+        }
+        return leaseState instanceof LeaseState.Draining draining ? Optional.of(draining.held()) : Optional.empty();
+    }
+
+    /** Next primary as selected by an operator or by failback. */
+    Optional<InstanceId> target() {
+        if (leaseState instanceof LeaseState.Draining draining) {
+            return draining.successor();
+        }
+        if (leaseState instanceof LeaseState.Designated designated) {
+            return designated.vacancy().target();
+        }
+        return leaseState instanceof LeaseState.Vacant vacant ? vacant.target() : Optional.empty();
+    }
+
+    /** Whether an operator selected the next primary, which is valid in a paused pool too. */
+    boolean isTargetChosenByOperator() {
+        Optional<Trigger> trigger = Optional.empty();
+        if (leaseState instanceof LeaseState.Draining draining) {
+            trigger = Optional.of(draining.trigger());
+        } else if (leaseState instanceof LeaseState.Designated designated) {
+            trigger = Optional.of(designated.vacancy().trigger());
+        } else if (leaseState instanceof LeaseState.Vacant vacant) {
+            trigger = Optional.of(vacant.trigger());
+        }
+        return trigger.filter(each -> each.cause() != ChangeCause.FAILBACK).isPresent();
+    }
+
+    /** Whether this instance holds the lease or is designated. */
+    boolean isPrimaryOrDesignated(InstanceId id) {
+        return leaseState instanceof LeaseState.Designated designated
+                ? designated.instance().equals(id)
+                : isPrimary(id);
+    }
+
+    /** Whether this instance was the last to hold the lease. */
+    boolean wasLastPrimary(InstanceId id) {
+        return lastPrimary.isPresent() && lastPrimary.get().equals(id);
+    }
+
+    /** Whether the pool can be removed: it is empty, and not paused, deleted or scheduled for a switchover. */
+    boolean isRemovable() {
+        return !isInUse()
+                && pause.isEmpty()
+                && scheduledSwitchover.isEmpty()
+                && !(leaseState instanceof LeaseState.Deleted);
+    }
+
+    /** Whether it has instances or settings. */
+    boolean isInUse() {
+        return !instances.isEmpty() || !settingsOverrides.equals(SettingsOverrides.NONE);
+    }
+
+    Optional<Instance> instance(InstanceId id) {
+        return instances.find(id);
+    }
+
+    List<Instance> instances() {
+        return instances;
+    }
+
+    List<Instance> instancesAfter(Optional<InstanceId> last) {
+        return last.map(instances::after).orElse(instances);
+    }
+
+    PoolName name() {
+        return name;
+    }
+
+    LeaseState leaseState() {
+        return leaseState;
+    }
+
+    Optional<InstanceId> lastPrimary() {
+        return lastPrimary;
+    }
+
+    Optional<Suspension> pause() {
+        return pause;
+    }
+
+    Optional<ScheduledSwitchover> scheduledSwitchover() {
+        return scheduledSwitchover;
+    }
+
+    ClusterTime failbackNotBefore() {
+        return failbackNotBefore;
+    }
+
+    List<DualClaim> dualClaims() {
+        return dualClaims;
+    }
+
+    PoolSettings settings() {
+        return settings;
+    }
+
+    SettingsOverrides settingsOverrides() {
+        return settingsOverrides;
+    }
+
+    List<Change> history() {
+        return changeHistory.toList();
+    }
+
+    /** Instance that was granted the epoch, if the history contains the grant. */
+    Optional<InstanceId> primaryOf(long epoch) {
+        return changeHistory.primaryOf(epoch);
+    }
+
+    /** Whether the history contains all grants since that epoch. */
+    boolean hasAllGrantsSince(long epoch) {
+        return changeHistory.hasAllGrantsSince(epoch);
+    }
+
+    Optional<Change> lastLeaseChange() {
+        return changeHistory.latestLeaseChange();
+    }
+
+    /**
+     * Instances of one pool, in order of id.
+     *
+     * <p>Stored in an array without spare capacity to save memory: there may be hundreds of thousands of pools, most have
+     * few instances, and new ones are rare.
+     */
+    static final class Instances extends AbstractList<Instance> implements RandomAccess {
+
+        private static final Instance[] NONE = {};
+
+        private Instance[] byId = NONE;
+
+        @Override
+        public Instance get(int index) {
+            return byId[index];
+        }
+
+        @Override
+        public int size() {
+            return byId.length;
+        }
+
+        Optional<Instance> find(InstanceId id) {
+            int index = search(id);
+            return index < 0 ? Optional.empty() : Optional.of(byId[index]);
+        }
+
+        /** Instances that sort after {@code last}. */
+        List<Instance> after(InstanceId last) {
+            int index = search(last);
+            return subList(index < 0 ? -index - 1 : index + 1, byId.length);
+        }
+
+        /** As {@link Arrays#binarySearch}: the index, or {@code -(insertion point) - 1}. */
+        private int search(InstanceId id) {
+            int from = 0;
+            int to = byId.length - 1;
+            while (from <= to) {
+                int middle = (from + to) / 2;
+                int by = byId[middle].id().compareTo(id);
+                if (by == 0) {
+                    return middle;
+                }
+                if (by < 0) {
+                    from = middle + 1;
+                } else {
+                    to = middle - 1;
+                }
+            }
+            return -from - 1;
+        }
+
+        /** Adds an instance, or replaces the one with the same id. */
+        void put(Instance instance) {
+            int index = search(instance.id());
+            if (index >= 0) {
+                byId[index] = instance;
+                return;
+            }
+            int free = -index - 1;
+            Instance[] next = Arrays.copyOf(byId, byId.length + 1);
+            System.arraycopy(byId, free, next, free + 1, byId.length - free);
+            next[free] = instance;
+            byId = next;
+        }
+
+        @Override
+        public Instance remove(int index) {
+            Instance removed = byId[index];
+            Instance[] next = Arrays.copyOf(byId, byId.length - 1);
+            System.arraycopy(byId, index + 1, next, index, next.length - index);
+            byId = next;
+            return removed;
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.LeaseStateMachine.IncrementalSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** All pools, in order of name, with the queue of their deadlines. */
+final class Pools {
+
+    private final TreeMap<String, Pool> byName = new TreeMap<>();
+    private final DeadlineQueue due = new DeadlineQueue();
+    private final ClusterLimits clusterLimits;
+    private final ClusterTime quietUntil;
+    private final List<IncrementalSnapshot> snapshots = new ArrayList<>(0);
+
+    /** Creates an empty set. Pools that are created before {@code quietUntil} grant no lease until then. */
+    Pools(ClusterLimits clusterLimits, ClusterTime quietUntil) {
+        this.clusterLimits = clusterLimits;
+        this.quietUntil = quietUntil;
+    }
+
+    /**
+     * Creates a pool. After a recovery it is quiet first, because a lease of a lost pool of this name may still be
+     * valid.
+     */
+    Pool create(ApplyContext context, PoolName name) {
+        LeaseState leaseState = quietUntil.isAfter(context.now())
+                ? new LeaseState.Quiet(quietUntil, Trigger.of(ChangeCause.FIRST))
+                : LeaseState.Vacant.first(context.now());
+        Pool pool = new Pool(name, leaseState);
+        byName.put(name.value(), pool);
+        recordChange(context, pool, ChangeKind.POOL_CREATED);
+        return pool;
+    }
+
+    void restore(Pool pool, ClusterTime now) {
+        byName.put(pool.name().value(), pool);
+        schedule(pool, now);
+    }
+
+    /** Processes all pools whose deadline has passed. */
+    void applyDue(ApplyContext context) {
+        due.pollDue(context.now()).forEach(pool -> applyDue(context, pool));
+    }
+
+    /** Applies the effects of time to a pool; no effect if no deadline has passed. */
+    void applyDue(ApplyContext context, Pool pool) {
+        beforeChange(pool);
+        new LeaseTransitions(context, pool).applyDue();
+        new SwitchoverSchedule(context, pool).runIfDue();
+        reschedule(context, pool);
+    }
+
+    /** Removes or reschedules a pool. Must be called when it may have an earlier deadline than before, or be empty. */
+    void reschedule(ApplyContext context, Pool pool) {
+        pool.removeForgottenInstances(context);
+        if (pool.isRemovable()) {
+            byName.remove(pool.name().value());
+            due.remove(pool);
+            recordChange(context, pool, ChangeKind.POOL_REMOVED);
+        } else {
+            new LeaseTransitions(context, pool).startFailbackIfDue();
+            schedule(pool, context.now());
+        }
+    }
+
+    private static void recordChange(ApplyContext context, Pool pool, ChangeKind kind) {
+        pool.recordChange(context, kind, Trigger.NONE, Optional.empty(), Optional.empty(), 0);
+    }
+
+    private void schedule(Pool pool, ClusterTime now) {
+        due.schedule(pool, pool.nextDeadline(now));
+    }
+
+    ClusterTime nextDeadline() {
+        return due.next();
+    }
+
+    ClusterTime quietUntil() {
+        return quietUntil;
+    }
+
+    /** Finds a pool, which the caller may change. */
+    Optional<Pool> find(PoolName name) {
+        Optional<Pool> pool = Optional.ofNullable(byName.get(name.value()));
+        if (pool.isPresent()) {
+            beforeChange(pool.get());
+        }
+        return pool;
+    }
+
+    /** Must be called before a change of a pool that {@link #find} did not return. */
+    void beforeChange(Pool pool) {
+        for (IncrementalSnapshot snapshot : snapshots) {
+            snapshot.beforeChange(pool);
+        }
+    }
+
+    IncrementalSnapshot beginSnapshot(StateSnapshot frame, Function<PoolSnapshot, byte[]> encoder) {
+        return new IncrementalSnapshot(frame, byName.values(), encoder, snapshots);
+    }
+
+    /** Pools in order of name, starting with {@code prefix} or after {@code last}, whichever is later. */
+    NavigableMap<String, Pool> from(String prefix, Optional<PoolName> last) {
+        return last.filter(name -> name.value().compareTo(prefix) >= 0)
+                .map(name -> byName.tailMap(name.value(), false))
+                .orElseGet(() -> byName.tailMap(prefix, true));
+    }
+
+    Collection<Pool> all() {
+        return byName.values();
+    }
+
+    int size() {
+        return byName.size();
+    }
+
+    ClusterLimits limits() {
+        return clusterLimits;
+    }
+
+    /**
+     * Queue of pools, ordered by their next deadline.
+     *
+     * <p>An entry is never later than the deadline of its pool, but may be earlier: a renewal extends deadlines and does
+     * not update the queue. When an early entry is reached, the pool is checked and scheduled again. This never affects
+     * results: checking a pool before its deadline has no effect, and pools with passed deadlines are processed in order of
+     * name.
+     */
+    static final class DeadlineQueue {
+
+        /** Number of outdated entries that are always tolerated, regardless of the number of pools. */
+        private static final int MAX_STALE_ENTRIES = 16;
+
+        private final PriorityQueue<PoolDeadline> entries = new PriorityQueue<>();
+        private int scheduledPools;
+
+        /** Schedules {@code pool} for {@code due} or earlier. */
+        void schedule(Pool pool, ClusterTime due) {
+            PoolDeadline before = pool.deadlineEntry();
+            if (before == null ? !due.equals(ClusterTime.NEVER) : before.when.isAfter(due)) {
+                scheduledPools += before == null ? 1 : 0;
+                PoolDeadline entry = new PoolDeadline(due, pool);
+                pool.setDeadlineEntry(entry);
+                entries.add(entry);
+                removeStaleEntries();
+            }
+        }
+
+        /**
+         * An outdated entry keeps its pool in memory until its time, which may be weeks because of the retention of
+         * instances.
+         */
+        private void removeStaleEntries() {
+            if (entries.size() > 2 * scheduledPools + MAX_STALE_ENTRIES) {
+                entries.removeIf(entry -> !isCurrent(entry));
+            }
+        }
+
+        /** Number of entries, including outdated ones. */
+        int size() {
+            return entries.size();
+        }
+
+        void remove(Pool pool) {
+            scheduledPools -= pool.deadlineEntry() == null ? 0 : 1;
+            pool.setDeadlineEntry(null);
+        }
+
+        /** Removes and returns the pools scheduled until {@code now}, in order of name. */
+        List<Pool> pollDue(ClusterTime now) {
+            List<Pool> due = new ArrayList<>();
+            PoolDeadline first = entries.peek();
+            while (first != null && !first.when.isAfter(now)) {
+                entries.remove();
+                if (isCurrent(first)) {
+                    remove(first.pool);
+                    due.add(first.pool);
+                }
+                first = entries.peek();
+            }
+            due.sort(Comparator.comparing(Pool::name));
+            return due;
+        }
+
+        /** Time of the first entry; {@link ClusterTime#NEVER} if there is none. */
+        ClusterTime next() {
+            PoolDeadline first = entries.peek();
+            while (first != null && !isCurrent(first)) {
+                entries.remove();
+                first = entries.peek();
+            }
+            return first == null ? ClusterTime.NEVER : first.when;
+        }
+
+        private static boolean isCurrent(PoolDeadline entry) {
+            return entry.pool.deadlineEntry() == entry;
+        }
+
+        /** Scheduled check of a pool. The pool refers to its current entry. */
+        static final class PoolDeadline implements Comparable<PoolDeadline> {
+            private final ClusterTime when;
+            private final Pool pool;
+
+            PoolDeadline(ClusterTime when, Pool pool) {
+                this.when = when;
+                this.pool = pool;
+            }
+
+            @Override
+            public int compareTo(PoolDeadline other) {
+                return when.compareTo(other.when);
+            }
+        }
+    }
+}

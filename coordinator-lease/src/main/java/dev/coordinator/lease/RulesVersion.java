@@ -1,0 +1,57 @@
+package dev.coordinator.lease;
+
+/**
+ * Version of the rules by which all nodes apply the log.
+ *
+ * <p>Nodes that applied the same entry by different rules would have different states. So the current version is part
+ * of the replicated state: it starts at 1, is raised by {@link Command.RaiseRules}, and never falls. The rules of a
+ * released version never change; a correction that changes the effect of an entry requires a new version.
+ */
+public enum RulesVersion {
+    /** The first release. */
+    V1(1),
+    /**
+     * A new incarnation of an instance restarts its hold-down time. A late check-in of a replaced incarnation does not
+     * count as a duplicate id. Changes contain the time since the last check-in of the previous primary, and report a
+     * switchover that was dropped because the primary is eligible again.
+     */
+    V2(2);
+
+    private final int number;
+
+    RulesVersion(int number) {
+        this.number = number;
+    }
+
+    /** Highest version that this release supports. */
+    public static int latestNumber() {
+        return latest().number;
+    }
+
+    static RulesVersion latest() {
+        return V2;
+    }
+
+    /**
+     * Returns the version with this number.
+     *
+     * @throws IllegalArgumentException if this release does not support it
+     */
+    public static RulesVersion of(int number) {
+        for (RulesVersion version : values()) {
+            if (version.number == number) {
+                return version;
+            }
+        }
+        throw new IllegalArgumentException(
+                "this release supports versions 1 to " + latestNumber() + " of the lease rules, not version " + number);
+    }
+
+    public int number() {
+        return number;
+    }
+
+    boolean isAtLeast(RulesVersion other) {
+        return number >= other.number;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.CommandResult.Violation;
+import java.util.List;
+import java.util.Optional;
+
+/** Processor of changes to the settings of a pool, which it creates if there is none. */
+final class SettingsProcessor {
+
+    private final ApplyContext context;
+    private final Pools pools;
+
+    SettingsProcessor(ApplyContext context, Pools pools) {
+        this.context = context;
+        this.pools = pools;
+    }
+
+    /** Dry run: returns the rejection or the resulting settings, and changes nothing. */
+    static CommandResult preview(Pools pools, PoolName name, SettingsOverrides change) {
+        Optional<Pool> known = pools.find(name);
+        PoolSettings after = change.over(known.map(Pool::settingsOverrides).orElse(SettingsOverrides.NONE))
+                .effective();
+        List<Violation> violations = SettingsValidator.violationsOf(after);
+        if (!violations.isEmpty()) {
+            return new CommandResult.Rejected(RejectionReason.INVALID_SETTINGS, violations);
+        }
+        return known.isEmpty() && pools.size() >= pools.limits().pools()
+                ? CommandResult.Rejected.limitReached("pool", pools.limits().pools() + " pools", pools.size())
+                : new CommandResult.SettingsApplied(after);
+    }
+
+    CommandResult apply(Command.SetPoolSettings command) {
+        CommandResult foreseen = preview(pools, command.pool(), command.overrides());
+        if (foreseen instanceof CommandResult.Rejected) {
+            return foreseen;
+        }
+        Pool pool = pools.find(command.pool()).orElseGet(() -> pools.create(context, command.pool()));
+        pool.setSettingsOverrides(command.overrides().over(pool.settingsOverrides()));
+        Trigger trigger = Trigger.requestedBy(command.requester(), ChangeCause.REQUESTED);
+        pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
+        LeaseTransitions transitions = new LeaseTransitions(context, pool);
+        transitions.waitForCandidates();
+        transitions.applyDue();
+        pools.reschedule(context, pool);
+        return new CommandResult.SettingsApplied(pool.settings());
+    }
+}

@@ -1,0 +1,158 @@
+package dev.coordinator.lease;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Number of pools and instances by state, added up page by page. Not thread-safe. */
+public final class StateStatistics {
+
+    /** State of a pool's lease. */
+    public enum PoolState {
+        /** Waits for the minimum number of candidates. */
+        BOOTSTRAPPING,
+        /** No instance holds the lease or is designated. */
+        VACANT,
+        /** An instance is designated and has yet to check in. */
+        DESIGNATED,
+        /** An instance holds the lease. */
+        HELD,
+        /** The holder is asked to stop. */
+        DRAINING,
+        /** No lease is granted yet after a recovery. */
+        QUIET,
+        /** Deleted, while its last lease may still be valid. */
+        DELETED
+    }
+
+    /** State of an instance in its pool. */
+    public enum InstanceState {
+        /** Holds the lease. */
+        PRIMARY,
+        /** Holds the lease and is asked to stop. */
+        DRAINING,
+        /** Live and eligible. */
+        STANDBY,
+        /** Live and not eligible. */
+        UNELECTABLE,
+        /** Has not checked in for the lease TTL. */
+        LOST,
+        /** Has left or was evicted. */
+        LEFT
+    }
+
+    private final Map<PoolState, Integer> pools = new EnumMap<>(PoolState.class);
+    private final Map<InstanceState, Integer> instances = new EnumMap<>(InstanceState.class);
+    private int paused;
+    private final List<PoolStatistics> first = new ArrayList<>();
+    private final int max;
+    private int all;
+    private int withoutSuccessor;
+
+    /** Also keeps separate figures of the first {@code max} pools. */
+    public StateStatistics(int max) {
+        this.max = max;
+        for (PoolState state : PoolState.values()) {
+            pools.put(state, 0);
+        }
+        for (InstanceState state : InstanceState.values()) {
+            instances.put(state, 0);
+        }
+    }
+
+    /** Number of pools by state; contains all states. */
+    public Map<PoolState, Integer> pools() {
+        return Collections.unmodifiableMap(pools);
+    }
+
+    /** Number of instances by state; contains all states. */
+    public Map<InstanceState, Integer> instances() {
+        return Collections.unmodifiableMap(instances);
+    }
+
+    public int pausedPools() {
+        return paused;
+    }
+
+    /** Number of pools that have a primary and no other eligible instance. */
+    public int poolsWithoutSuccessor() {
+        return withoutSuccessor;
+    }
+
+    /** Figures of the first pools, in the order in which they were added. */
+    public List<PoolStatistics> firstPools() {
+        return Collections.unmodifiableList(first);
+    }
+
+    public int poolCount() {
+        return all;
+    }
+
+    void add(Pool pool) {
+        pools.merge(state(pool.leaseState()), 1, Integer::sum);
+        paused += pool.pause().isPresent() ? 1 : 0;
+        int candidates = 0;
+        for (Instance instance : pool.instances()) {
+            instances.merge(state(pool, instance), 1, Integer::sum);
+            candidates += instance.isEligible() && !pool.isPrimary(instance.id()) ? 1 : 0;
+        }
+        withoutSuccessor += pool.held().isPresent() && candidates == 0 ? 1 : 0;
+        all++;
+        if (first.size() < max) {
+            first.add(new PoolStatistics(
+                    pool.name(),
+                    pool.held().map(held -> held.grant().epoch().number()).orElse(0L),
+                    candidates,
+                    pool.pause().isPresent()));
+        }
+    }
+
+    /** Returns the kind of a lease state. */
+    public static PoolState state(LeaseState leaseState) {
+        if (leaseState instanceof LeaseState.Held) {
+            return PoolState.HELD;
+        }
+        if (leaseState instanceof LeaseState.Draining) {
+            return PoolState.DRAINING;
+        }
+        if (leaseState instanceof LeaseState.Designated) {
+            return PoolState.DESIGNATED;
+        }
+        if (leaseState instanceof LeaseState.Vacant) {
+            return PoolState.VACANT;
+        }
+        if (leaseState instanceof LeaseState.Bootstrapping) {
+            return PoolState.BOOTSTRAPPING;
+        }
+        if (leaseState instanceof LeaseState.Quiet) {
+            return PoolState.QUIET;
+        }
+        if (leaseState instanceof LeaseState.Deleted) {
+            return PoolState.DELETED;
+        }
+        throw new IllegalStateException("unknown lease state: " + leaseState);
+    }
+
+    private static InstanceState state(Pool pool, Instance instance) {
+        if (pool.isHeldBy(instance)) {
+            return pool.leaseState() instanceof LeaseState.Draining ? InstanceState.DRAINING : InstanceState.PRIMARY;
+        }
+        if (instance.hasLeft()) {
+            return InstanceState.LEFT;
+        }
+        if (!instance.isLive()) {
+            return InstanceState.LOST;
+        }
+        return instance.isEligible() ? InstanceState.STANDBY : InstanceState.UNELECTABLE;
+    }
+
+    /**
+     * Figures of one pool.
+     *
+     * @param epoch of its primary; 0 without a primary
+     * @param candidates number of eligible instances, without the primary
+     */
+    public record PoolStatistics(PoolName name, long epoch, int candidates, boolean isPaused) {}
+}

@@ -1,0 +1,259 @@
+package dev.coordinator.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import org.junit.jupiter.api.Test;
+
+/** Several runs of one instance: which one is current, and what a new run doesn't inherit. */
+final class IncarnationIdTest {
+
+    private final PoolScenario scenario = new PoolScenario();
+    private final TestInstance old = scenario.a;
+    private final TestInstance fresh = scenario.a.run(0xA2);
+
+    @Test
+    void delayedPacketOfADeadRunNeverReplacesALiveRun() {
+        old.checksIn().isPrimary(1);
+
+        fresh.releasing().holding(0).checksIn().nonce();
+        fresh.checksIn().nonce();
+        fresh.echoing(99).checksIn().nonce();
+
+        scenario.is("HELD a 1 until 120000");
+        old.holding(1).checksIn().isPrimary(1);
+    }
+
+    @Test
+    void delayedPacketOfADeadRunNeverReplacesALostRun() {
+        old.checksIn();
+        scenario.at(PoolScenario.TTL).tick().is("VACANT");
+
+        fresh.checksIn().nonce();
+
+        scenario.is("VACANT");
+    }
+
+    @Test
+    void newRunThatRepeatsItsNonceReplacesTheOldOneWithoutItsLease() {
+        old.checksIn().isPrimary(1);
+        scenario.at(1_000);
+
+        long nonce = fresh.checksIn().checksInExactlyIn(50).nonce();
+        fresh.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+
+        scenario.is("HELD a 1 until 120000");
+        old.holding(1).checksIn().isSuperseded(RoleReason.REPLACED);
+        scenario.is("HELD a 1 until 120000").at(120_000);
+        fresh.checksIn().isPrimary(2);
+    }
+
+    @Test
+    void nonceOfAnotherRunProvesNothing() {
+        old.checksIn();
+        long nonce = fresh.checksIn().nonce();
+
+        scenario.a.run(0xA3).echoing(nonce).checksIn().nonce();
+    }
+
+    @Test
+    void repeatedFirstCheckInReceivesTheSameNonce() {
+        old.checksIn();
+
+        assertThat(fresh.checksIn().nonce()).isEqualTo(fresh.checksIn().nonce());
+    }
+
+    @Test
+    void newRunThatCertifiesTheHolderDeadIsGrantedANewEpochAtOnce() {
+        old.checksIn().isPrimary(1);
+        scenario.b.checksIn();
+        scenario.newChanges();
+
+        fresh.naming(old).checksIn().isPrimary(2);
+
+        scenario.recorded("SEAT_TAKEN NONE a>a", "VACATED SUPERSEDED a>- 1", "GRANTED SUPERSEDED a>a 2");
+        old.checksIn().isSuperseded(RoleReason.REPLACED);
+    }
+
+    @Test
+    void unelectableNewRunThatCertifiesTheHolderDeadEndsTheGrant() {
+        old.checksIn();
+        scenario.b.checksIn();
+
+        fresh.naming(old).electable(false).checksIn().isUnelectable();
+
+        scenario.is("DESIGNATED b");
+    }
+
+    @Test
+    void newRunThatCertifiesADrainingHolderDeadEndsTheDrain() {
+        old.checksIn();
+        old.electable(false).checksIn();
+        scenario.is("DRAINING a 1 until 120000");
+
+        fresh.naming(old).checksIn().isPrimary(2);
+    }
+
+    @Test
+    void certifyingAnotherRunThanTheHolderEndsNoGrant() {
+        old.checksIn();
+        long nonce = fresh.checksIn().nonce();
+        fresh.echoing(nonce).checksIn();
+        TestInstance third = scenario.a.run(0xA3);
+
+        third.naming(fresh).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+
+        scenario.is("HELD a 1 until 120000");
+    }
+
+    @Test
+    void allCertifiedPredecessorsAreSupersededEvenUnknownOnes() {
+        TestInstance unknown = scenario.a.run(0xA9);
+        old.checksIn();
+
+        fresh.naming(old, unknown).checksIn().isPrimary(2);
+
+        unknown.checksIn().isSuperseded(RoleReason.REPLACED);
+        unknown.naming(fresh).checksIn().isSuperseded(RoleReason.REPLACED);
+        scenario.is("HELD a 2 until 120000");
+    }
+
+    @Test
+    void replacedRunStaysSupersededWhileTheInstanceIsRemembered() {
+        old.checksIn();
+        fresh.naming(old).checksIn();
+
+        scenario.at(PoolScenario.RETENTION - 1);
+        old.checksIn().isSuperseded(RoleReason.REPLACED);
+        scenario.at(PoolScenario.RETENTION);
+        old.checksIn().isPrimary(3);
+    }
+
+    @Test
+    void handleOfTheOldRunIsUnknownAfterItWasReplaced() {
+        old.checksIn();
+        fresh.naming(old).checksIn();
+
+        old.holding(1).renews().isRejected(RejectionReason.UNKNOWN_HANDLE, "handle");
+    }
+
+    @Test
+    void supersededRunCanNotLeaveForTheNewOne() {
+        old.checksIn();
+        fresh.naming(old).checksIn().isPrimary(2);
+
+        old.leaves().isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
+    }
+
+    @Test
+    void sequenceNumbersStartAgainWithEachRun() {
+        old.seq(1_000).checksIn();
+
+        fresh.seq(1).naming(old).checksIn().isPrimary(2);
+    }
+
+    @Test
+    void runThatLeftIsReplacedWithoutProof() {
+        old.checksIn();
+        old.leaves();
+
+        fresh.checksIn().isPrimary(2);
+
+        old.checksIn().isSuperseded(RoleReason.REPLACED);
+    }
+
+    @Test
+    void designationOfARunDoesNotPassToTheNextRun() {
+        scenario.b.checksIn();
+        old.checksIn();
+        scenario.c.checksIn();
+        scenario.b.leaves();
+        scenario.is("DESIGNATED a");
+
+        fresh.electable(false).naming(old).checksIn().isUnelectable();
+
+        scenario.is("DESIGNATED c");
+    }
+
+    @Test
+    void onlyTheLatestFourChallengedRunsAreRemembered() {
+        old.checksIn();
+        long first = fresh.checksIn().nonce();
+        for (int i = 0; i < IncarnationHistory.MAX_CHALLENGED; i++) {
+            scenario.a.run(0xB0 + i).checksIn().nonce();
+        }
+
+        assertThat(fresh.echoing(first).checksIn().nonce()).isGreaterThan(first);
+    }
+
+    @Test
+    void releaseOfTheNewRunDoesNotEndTheLeaseOfItsPredecessor() {
+        old.checksIn();
+        long nonce = fresh.checksIn().nonce();
+
+        fresh.echoing(nonce).releasing().checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+
+        scenario.is("HELD a 1 until 120000");
+    }
+
+    @Test
+    void currentRunCanCertifyPredecessorsDeadToo() {
+        TestInstance dead = scenario.a.run(0xA9);
+        old.checksIn().isPrimary(1);
+
+        old.holding(1).naming(dead).checksIn().isPrimary(1);
+
+        dead.checksIn().isSuperseded(RoleReason.REPLACED);
+    }
+
+    @Test
+    void runThatCertifiesItselfOrBareClientsDeadIsNotSuperseded() {
+        old.checksIn();
+
+        fresh.naming(old, fresh, old.bare()).checksIn().isPrimary(2);
+        fresh.holding(2).checksIn().isPrimary(2);
+    }
+
+    @Test
+    void newRunIsRankedByItsOwnReport() {
+        scenario.b.checksIn();
+        old.priority(9).checksIn();
+        scenario.c.checksIn();
+        scenario.b.leaves();
+        scenario.is("DESIGNATED a");
+
+        fresh.priority(-1).naming(old).checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
+
+        scenario.is("DESIGNATED c");
+    }
+
+    @Test
+    void delayedProofOfADeadRunDoesNotExcludeTheLaterRun() {
+        old.checksIn();
+        TestInstance dead = scenario.a.run(0xA2);
+        long proof = dead.checksIn().answer().nonce();
+        TestInstance later = scenario.a.run(0xA3);
+        long nonce = later.checksIn().answer().nonce();
+
+        dead.echoing(proof).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+
+        later.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
+        dead.checksIn().isSuperseded(RoleReason.REPLACED);
+    }
+
+    @Test
+    void noncesAndHandlesAreNotReusedAfterASnapshot() {
+        old.checksIn();
+        long first = fresh.checksIn().answer().nonce();
+        long handle = scenario.b.checksIn().answer().renewalHandle().number();
+        scenario.b.leaves();
+
+        PoolScenario after = new PoolScenario(LeaseStateMachine.from(scenario.machine.snapshot()));
+
+        assertThat(after.a.run(0xA3).checksIn().answer().nonce()).isGreaterThan(first);
+        ReceivedResponse late =
+                after.does(new Command.Renewal(new RenewalHandle(handle), 9, ReportedEpoch.UNSPECIFIED));
+        late.isRejected(RejectionReason.UNKNOWN_HANDLE);
+    }
+}

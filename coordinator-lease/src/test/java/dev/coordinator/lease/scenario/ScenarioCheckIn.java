@@ -1,0 +1,104 @@
+package dev.coordinator.lease.scenario;
+
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.RenewalHandle;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Parser of a check-in, clause by clause. */
+final class ScenarioCheckIn {
+
+    private final ScenarioInstance sender;
+    private final List<IncarnationId> supersedes = new ArrayList<>();
+    private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
+    private RenewalHandle renewalHandle;
+    private boolean release;
+    private boolean answerLost;
+    private boolean mayCreatePool = true;
+    private boolean isPartial = true;
+    private long nonce;
+    private long seq = -1;
+
+    ScenarioCheckIn(ScenarioInstance sender) {
+        this.sender = sender;
+        this.renewalHandle = sender.handle();
+    }
+
+    void byHandle(long number) {
+        renewalHandle = new RenewalHandle(number);
+    }
+
+    void parseClause(TokenReader clause) {
+        if (!parseAttempt(clause) && !parseAttributes(clause)) {
+            throw clause.unknown();
+        }
+        clause.end();
+    }
+
+    private boolean parseAttempt(TokenReader clause) {
+        if (clause.accept("holding")) {
+            reportedEpoch = ScenarioRoles.holding(clause);
+        } else if (clause.accept("seq")) {
+            seq = sender.seq(clause.number("a sequence number"));
+        } else if (clause.accept("answer", "lost")) {
+            answerLost = true;
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean parseAttributes(TokenReader clause) {
+        isPartial = false;
+        if (clause.accept("releasing")) {
+            release = true;
+        } else if (clause.accept("electable")) {
+            sender.instanceAttributes = sender.instanceAttributes.withElectable(true, "");
+        } else if (clause.accept("unelectable")) {
+            sender.instanceAttributes =
+                    sender.instanceAttributes.withElectable(false, clause.accept("because") ? clause.rest() : "");
+        } else if (clause.accept("priority")) {
+            sender.instanceAttributes = sender.instanceAttributes.withPriority((int) clause.number("a priority"));
+        } else if (clause.accept("address")) {
+            sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
+        } else if (clause.accept("superseding")) {
+            do {
+                supersedes.add(ScenarioRoles.run(clause, clause.take("a run")));
+            } while (!clause.isAtEnd());
+        } else if (clause.accept("echoing")) {
+            nonce = clause.accept("its", "nonce") ? sender.nonce() : clause.number("a nonce");
+        } else if (clause.accept("making", "no", "pool")) {
+            mayCreatePool = false;
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    boolean isAnswerLost() {
+        return answerLost;
+    }
+
+    Command checkIn() {
+        return new Command.CheckIn(
+                sender.pool,
+                sender.id,
+                sender.run,
+                supersedes,
+                nonce,
+                seq < 0 ? sender.nextSeq() : seq,
+                sender.instanceAttributes,
+                reportedEpoch,
+                release,
+                mayCreatePool);
+    }
+
+    Command renewal(TokenReader tokenReader) {
+        if (!isPartial) {
+            throw tokenReader.complaint("a renewal says what it holds and its number only");
+        }
+        return new Command.Renewal(renewalHandle, seq < 0 ? sender.nextSeq() : seq, reportedEpoch);
+    }
+}

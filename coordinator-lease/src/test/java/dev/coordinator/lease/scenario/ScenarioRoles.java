@@ -1,0 +1,109 @@
+package dev.coordinator.lease.scenario;
+
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Clients and operators of a scenario, and the parser of their requests: each part of a step is one command. */
+final class ScenarioRoles {
+
+    static final PoolName POOL = new PoolName("orders");
+
+    private final Map<String, ScenarioInstance> processes = new TreeMap<>();
+
+    /**
+     * A command of a scenario.
+     *
+     * @param senderName the sender
+     * @param receiver the receiver of the response, if there is one
+     */
+    record Line(String senderName, Command command, Optional<ScenarioInstance> receiver) {}
+
+    Line line(LinePosition linePosition, String text) {
+        List<TokenReader> clauses = new ArrayList<>();
+        for (String clause : text.split(",", -1)) {
+            clauses.add(new TokenReader(linePosition, clause));
+        }
+        TokenReader first = clauses.get(0);
+        if (first.accept("operator")) {
+            return new Line(
+                    "operator",
+                    ScenarioOperation.command(pool(first), first, clauses.subList(1, clauses.size())),
+                    Optional.empty());
+        }
+        ScenarioInstance sender = process(first);
+        if (first.accept("leaves")) {
+            return new Line(
+                    sender.toString(), leave(sender, first, clauses.subList(1, clauses.size())), Optional.of(sender));
+        }
+        boolean inFull = first.accept("checks", "in");
+        if (!inFull && !first.accept("renews")) {
+            throw first.unknown();
+        }
+        ScenarioCheckIn scenarioCheckIn = new ScenarioCheckIn(sender);
+        if (!inFull && first.accept("by", "handle")) {
+            scenarioCheckIn.byHandle(first.number("a handle"));
+        }
+        first.end();
+        clauses.subList(1, clauses.size()).forEach(scenarioCheckIn::parseClause);
+        Command command = inFull ? scenarioCheckIn.checkIn() : scenarioCheckIn.renewal(first);
+        return new Line(
+                sender.toString(), command, scenarioCheckIn.isAnswerLost() ? Optional.empty() : Optional.of(sender));
+    }
+
+    private static Command leave(ScenarioInstance sender, TokenReader first, List<TokenReader> clauses) {
+        first.end();
+        long seq = sender.run.isBare() ? 0 : -1;
+        for (TokenReader clause : clauses) {
+            if (!clause.accept("seq")) {
+                throw clause.unknown();
+            }
+            seq = sender.seq(clause.number("a sequence number"));
+            clause.end();
+        }
+        return new Command.Leave(sender.pool, sender.id, sender.run, seq < 0 ? sender.nextSeq() : seq);
+    }
+
+    private ScenarioInstance process(TokenReader tokenReader) {
+        boolean bare = tokenReader.accept("bare");
+        String name = tokenReader.take("an instance");
+        int mark = name.indexOf('#');
+        if (bare && mark >= 0) {
+            throw tokenReader.complaint("a bare client has no runs: " + name);
+        }
+        InstanceId id = id(tokenReader, mark < 0 ? name : name.substring(0, mark));
+        IncarnationId run = bare ? IncarnationId.BARE : run(tokenReader, mark < 0 ? "#1" : name.substring(mark));
+        PoolName pool = pool(tokenReader);
+        return processes.computeIfAbsent(
+                pool + " " + id + " " + run.bits(), key -> new ScenarioInstance(pool, id, run));
+    }
+
+    private static PoolName pool(TokenReader tokenReader) {
+        return tokenReader.accept("in") ? new PoolName(tokenReader.take("a pool")) : POOL;
+    }
+
+    static InstanceId id(TokenReader tokenReader, String name) {
+        if (!name.matches("[a-z][a-z0-9-]*")) {
+            throw tokenReader.complaint("\"" + name + "\" is no instance of a story, such as a or a#2");
+        }
+        return new InstanceId(name);
+    }
+
+    static IncarnationId run(TokenReader tokenReader, String name) {
+        if (!name.matches("#[1-9]\\d*")) {
+            throw tokenReader.complaint("\"" + name + "\" is no run, such as #2");
+        }
+        return new IncarnationId(Long.parseLong(name.substring(1)));
+    }
+
+    static ReportedEpoch holding(TokenReader tokenReader) {
+        return tokenReader.accept("nothing") ? ReportedEpoch.NONE : ReportedEpoch.of(tokenReader.number("an epoch"));
+    }
+}

@@ -1,0 +1,147 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.server.config.DurationText;
+import dev.coordinator.v1.Severity;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Description of a change for people, which coordctl, the web console and webhooks use. */
+public final class ChangeText {
+
+    private ChangeText() {}
+
+    /**
+     * "app-2 is primary, epoch 18, after app-1: switchover; took over 73ms after the lease ended; by alice: deploy 42".
+     */
+    public static String of(Change change) {
+        String details = Stream.of(cause(change), gap(change))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        String attribution = attribution(change.trigger().requester());
+        String before = attribution.isEmpty() ? "" : details.isEmpty() ? " " : "; ";
+        return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
+    }
+
+    public static Severity severity(ChangeKind kind) {
+        return switch (kind) {
+            case GRANTED, DRAIN_CALLED_OFF -> Severity.SEVERITY_GOOD;
+            case VACATED, DUAL_CLAIM, DUPLICATE_ID, POOL_DELETED -> Severity.SEVERITY_PROBLEM;
+            case DESIGNATED, DRAINING, PAUSED, CORDONED, EVICTED, SWITCHOVER_DROPPED, QUIETED ->
+                Severity.SEVERITY_WARNING;
+            case POOL_CREATED,
+                    POOL_REMOVED,
+                    SETTINGS_CHANGED,
+                    SEAT_TAKEN,
+                    RESUMED,
+                    UNCORDONED,
+                    SWITCHOVER_SCHEDULED,
+                    SWITCHOVER_BEGUN -> Severity.SEVERITY_INFO;
+        };
+    }
+
+    private static String event(Change change) {
+        String from = name(change.from());
+        String to = name(change.to());
+        String affected = to.isEmpty() ? from : to;
+        String epoch = change.epoch() == 0 ? "" : ", epoch " + change.epoch();
+        String after = from.isEmpty() || from.equals(to) ? "" : ", after " + from;
+        return switch (change.kind()) {
+            case VACATED -> from + (epoch.isEmpty() ? " did not become primary" : " is no longer primary" + epoch);
+            case DESIGNATED -> to + " is chosen as primary and must check in" + after;
+            case GRANTED -> to + " is primary" + epoch + after;
+            case DRAINING ->
+                from + " is asked to stop" + epoch + (to.isEmpty() ? "" : ", and " + to + " takes over next");
+            case DRAIN_CALLED_OFF -> affected + " stays primary" + epoch;
+            case DUAL_CLAIM -> affected + " claims an epoch that was not granted to it" + epoch;
+            case POOL_CREATED -> "the pool was created";
+            case POOL_REMOVED -> "the pool was removed";
+            case SETTINGS_CHANGED -> "the settings were changed";
+            case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
+            case DUPLICATE_ID -> "two processes check in as " + to;
+            case PAUSED -> "automatic failover is paused";
+            case RESUMED -> "automatic failover is resumed";
+            case CORDONED -> to + " is cordoned";
+            case UNCORDONED -> to + " is no longer cordoned";
+            case POOL_DELETED -> "the pool was deleted";
+            case QUIETED -> "no lease is granted for a while after a recovery";
+            case EVICTED -> to + " was evicted";
+            case SWITCHOVER_SCHEDULED -> "a switchover" + target(to) + " is scheduled" + time(change);
+            case SWITCHOVER_BEGUN -> scheduled(change, to) + " starts";
+            case SWITCHOVER_DROPPED ->
+                scheduled(change, to) + (change.cause() == ChangeCause.REQUESTED ? " is cancelled" : " was skipped");
+        };
+    }
+
+    private static String scheduled(Change change, String to) {
+        return "the switchover" + target(to) + " that was scheduled" + time(change);
+    }
+
+    private static String target(String to) {
+        return to.isEmpty() ? "" : " to " + to;
+    }
+
+    private static String time(Change change) {
+        long millis = change.scheduledWallMillis();
+        return millis == 0 ? "" : " for " + time(millis);
+    }
+
+    /** Like {@code 2026-03-01T12:00:00Z}. */
+    static String time(long wallMillis) {
+        return Instant.ofEpochMilli(wallMillis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static String name(Optional<InstanceId> instance) {
+        return instance.map(InstanceId::value).orElse("");
+    }
+
+    private static String cause(Change change) {
+        int missed = change.trigger().missedCheckIns();
+        return switch (change.cause()) {
+            case NONE, REQUESTED -> ""; // Clear from the operator's name.
+            case EXPIRED ->
+                "lease expired"
+                        + (missed == 0 ? "" : " after " + missed + " missed check-in" + (missed == 1 ? "" : "s"));
+            case FIRST -> "the pool's first primary";
+            case ANSWER_LOST -> "it had not received the last response";
+            case LAPSED -> "it has expired";
+            case NO_SHOW -> "it did not check in";
+            default -> change.cause().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
+    }
+
+    /** For how long the pool had no primary, or no working one. */
+    private static String gap(Change change) {
+        long vacant = change.vacantForMillis();
+        long silent = change.previousSilentForMillis();
+        if (change.kind() == ChangeKind.VACATED) {
+            return change.cause() == ChangeCause.EXPIRED && silent > 0
+                    ? "last seen " + DurationText.rough(silent) + " before"
+                    : "";
+        }
+        if (change.kind() != ChangeKind.GRANTED || change.cause() == ChangeCause.FIRST) {
+            return "";
+        }
+        String waited = vacant == 0 ? "at once" : DurationText.rough(vacant) + " after the lease ended";
+        String seen = silent > vacant && change.from().isPresent()
+                ? "; " + name(change.from()) + " was last seen " + DurationText.rough(silent) + " before"
+                : "";
+        return vacant == 0 && seen.isEmpty() ? "" : "took over " + waited + seen;
+    }
+
+    /** Without an operator, the comment is the reason that the instance reported. */
+    static String attribution(Requester requester) {
+        if (requester.name().isEmpty()) {
+            return requester.comment().isEmpty() ? "" : "reported reason: " + requester.comment();
+        }
+        return "by " + requester.name() + (requester.comment().isEmpty() ? "" : ": " + requester.comment());
+    }
+}

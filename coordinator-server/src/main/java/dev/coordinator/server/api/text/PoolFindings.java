@@ -1,0 +1,337 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.lease.DualClaim;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
+import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.server.config.DurationText;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.Severity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Everything about a pool that an operator should know or repair, with a remedy. */
+public final class PoolFindings {
+
+    /** Dual claims are kept as long as the pool, but reported only for this time. */
+    private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
+
+    /** A longer pause or cordon without an end may have been forgotten. */
+    private static final long LONG_SUSPENSION_MILLIS = Duration.ofHours(1).toMillis();
+
+    private static final int MAX_INSTANCES = ClusterLimits.FIXED.instancesPerPool();
+
+    /** From this number on, the maximum may be reached within days. */
+    private static final int MANY_INSTANCES = MAX_INSTANCES * 8 / 10;
+
+    /** With a shorter lease, an election in the cluster may take longer than the remaining lease. */
+    private static final long SHORT_LEASE_MILLIS = 10_000;
+
+    /** Fraction of the lease. A smaller margin leaves no time to stop if two clock rates differ by a percent. */
+    private static final double SMALL_MARGIN = 0.02;
+
+    private final PoolView pool;
+    private final String name;
+    private final long wallMillis;
+    private final List<Finding> found = new ArrayList<>();
+
+    private PoolFindings(PoolView pool, long wallMillis) {
+        this.pool = pool;
+        this.name = pool.name().value();
+        this.wallMillis = wallMillis;
+    }
+
+    /**
+     * Finds them, the most urgent first.
+     *
+     * @param wallMillis this node's wall clock
+     */
+    public static List<Finding> of(PoolView pool, long wallMillis) {
+        PoolFindings findings = new PoolFindings(pool, wallMillis);
+        findings.checkPrimary();
+        findings.checkIdentities();
+        findings.checkInstances();
+        findings.checkOperations();
+        findings.checkSettings();
+        findings.found.sort(Comparator.comparingInt(Finding::getRank));
+        return findings.found;
+    }
+
+    /** Whether it delays, prevents or triggers a change of primary. */
+    static boolean affectsFailover(Finding finding) {
+        return Stream.of(PoolCheck.GRANTS_NOTHING, PoolCheck.DRAINING, PoolCheck.PAUSED, PoolCheck.SWITCHOVER_SCHEDULED)
+                .anyMatch(kind -> kind.rank == finding.getRank());
+    }
+
+    private void checkPrimary() {
+        LeaseState state = pool.leaseState();
+        if (state instanceof LeaseState.Vacant) {
+            checkVacancy();
+        } else if (state instanceof LeaseState.Designated designated) {
+            warn(
+                    PoolCheck.PRIMARY_AWAITED,
+                    "no primary: " + designated.instance() + " is chosen but has not checked in yet",
+                    "coordctl watch " + name);
+        } else if (state instanceof LeaseState.Bootstrapping) {
+            warn(
+                    PoolCheck.BOOTSTRAPPING,
+                    "no primary yet: " + pool.successors() + " of "
+                            + count(pool.settings().minCandidates(), "required candidate") + " present",
+                    "start the missing instances, or run: coordctl failover " + name);
+        } else if (pool.grantsNothingForMillis() > 0) {
+            warn(
+                    PoolCheck.GRANTS_NOTHING,
+                    "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
+                            + " after a " + (state instanceof LeaseState.Deleted ? "deletion" : "recovery"),
+                    "");
+        }
+        pool.primary().ifPresent(primary -> checkHolder(primary.instance()));
+    }
+
+    private void checkVacancy() {
+        String paused = pool.pause().isPresent() ? "; the pool is paused" : "";
+        if (pool.instances() == 0) {
+            warn(
+                    PoolCheck.NO_PRIMARY,
+                    "no primary, and no instances",
+                    "start an instance, or run: coordctl pool delete " + name);
+        } else if (pool.live() == 0) {
+            problem(
+                    PoolCheck.NO_PRIMARY,
+                    "no primary: none of " + count(pool.instances(), "instance") + " is running" + paused,
+                    "start an instance; to see when each last checked in: coordctl instances " + name);
+        } else {
+            problem(
+                    PoolCheck.NO_PRIMARY,
+                    "no primary, although " + pool.live() + " of " + count(pool.instances(), "instance") + " check in"
+                            + paused,
+                    paused.isEmpty() ? "to see why: coordctl explain " + name : "coordctl resume " + name);
+        }
+    }
+
+    private void checkHolder(InstanceId primary) {
+        if (pool.successors() == 0) {
+            warn(
+                    PoolCheck.NO_SUCCESSOR,
+                    "no successor: if " + primary + " fails, no instance takes over",
+                    "start another instance; to see why the others can't: coordctl instances " + name);
+        }
+        if (pool.leaseState() instanceof LeaseState.Draining) {
+            String successor = pool.target()
+                    .map(target -> ", and " + target + " takes over")
+                    .orElse("");
+            String end = pool.callOffInMillis() > 0
+                    ? "; it stays primary if it doesn't within " + DurationText.atMost(pool.callOffInMillis())
+                    : "";
+            add(PoolCheck.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
+        } else if (isRenewalOverdue()) {
+            warn(
+                    PoolCheck.RENEWAL_OVERDUE,
+                    primary + " is overdue with its check-in; its lease ends in "
+                            + DurationText.rough(pool.leaseRemainingMillis()),
+                    "check that it is running and reaches the nodes: coordctl instances " + name);
+        }
+    }
+
+    /** Later than one interval, its jitter of a tenth, and the half interval after which an instance counts as stale. */
+    private boolean isRenewalOverdue() {
+        PoolSettings settings = pool.settings();
+        return pool.leaseRemainingMillis() < settings.leaseTtlMillis() - settings.checkInIntervalMillis() * 8 / 5;
+    }
+
+    private void checkIdentities() {
+        if (!pool.dualClaims().isEmpty()) {
+            DualClaim latest = pool.dualClaims().get(pool.dualClaims().size() - 1);
+            if (latest.wallMillis() > wallMillis - RECENT_MILLIS) {
+                String address = latest.claimant().address();
+                problem(
+                        PoolCheck.DUAL_CLAIM,
+                        latest.instance() + " claimed epoch " + Long.toUnsignedString(latest.epoch())
+                                + " within the last day, which was not granted to it: there may have been two primaries",
+                        "look for a cloned machine or a copied state file at "
+                                + (address.isEmpty() ? latest.instance().value() : address) + ": coordctl pool "
+                                + name);
+            }
+        }
+        String duplicates = names(each -> each.duplicateId().isPresent());
+        if (!duplicates.isEmpty()) {
+            problem(
+                    PoolCheck.DUPLICATE_ID,
+                    "two processes check in as " + duplicates,
+                    "stop one of them, or give it another instance id: coordctl instances " + name);
+        }
+    }
+
+    private void checkInstances() {
+        if (pool.instances() >= MANY_INSTANCES) {
+            boolean isFull = pool.instances() >= MAX_INSTANCES;
+            add(
+                    PoolCheck.MANY_INSTANCES,
+                    isFull ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
+                    pool.instances() + " of at most " + MAX_INSTANCES + " instances, of which only " + pool.live()
+                            + " are live; " + (isFull ? "" : "at the limit, ") + "new ones are rejected",
+                    "use instance ids that stay the same after a restart; to forget lost instances sooner:"
+                            + " coordctl pool set " + name + " --retention 1h");
+        }
+        if (pool.maxInstanceLosses() >= InstanceView.MIN_FLAPPING_LOSSES) {
+            warn(
+                    PoolCheck.FLAPPING,
+                    "flapping: lost up to " + pool.maxInstanceLosses() + " times in "
+                            + DurationText.rough(pool.settings().flapWindowMillis()) + ": "
+                            + names(InstanceView::isFlapping),
+                    "coordctl history " + name + " --since 1h");
+        }
+    }
+
+    private void checkOperations() {
+        pool.pause()
+                .ifPresent(pause -> add(
+                        PoolCheck.PAUSED,
+                        isForgotten(pause) ? Severity.SEVERITY_WARNING : Severity.SEVERITY_INFO,
+                        "paused, so no other instance takes over automatically; " + describe(pause),
+                        "coordctl resume " + name));
+        String cordoned = names(each -> each.cordon().filter(this::isForgotten).isPresent());
+        if (!cordoned.isEmpty()) {
+            warn(
+                    PoolCheck.CORDONED,
+                    "cordoned for more than an hour, without an end time: " + cordoned,
+                    "coordctl uncordon " + name + " " + cordoned.split(",", 2)[0]);
+        }
+        pool.scheduledSwitchover()
+                .ifPresent(scheduled ->
+                        add(PoolCheck.SWITCHOVER_SCHEDULED, Severity.SEVERITY_INFO, describe(scheduled), ""));
+    }
+
+    private boolean isForgotten(SuspensionView suspension) {
+        return suspension.remainingMillis().isEmpty()
+                && wallMillis - suspension.sinceWallMillis() >= LONG_SUSPENSION_MILLIS;
+    }
+
+    private static String describe(SuspensionView suspension) {
+        String until = suspension.remainingMillis().isPresent()
+                ? "ends in " + DurationText.atMost(suspension.remainingMillis().getAsLong())
+                : "without an end time";
+        return until + ", since " + ChangeText.time(suspension.sinceWallMillis()) + ", "
+                + ChangeText.attribution(suspension.requester());
+    }
+
+    private static String describe(ScheduledSwitchoverView scheduled) {
+        return "a switchover" + scheduled.to().map(to -> " to " + to).orElse("") + " is scheduled for "
+                + ChangeText.time(scheduled.atWallMillis()) + ", in " + DurationText.atMost(scheduled.remainingMillis())
+                + ", " + ChangeText.attribution(scheduled.requester());
+    }
+
+    private void checkSettings() {
+        PoolSettings settings = pool.settings();
+        Map<String, String> warnings = settingsWarnings(settings);
+        if (settings.safetyMarginMillis() < settings.leaseTtlMillis() * SMALL_MARGIN) {
+            warnings.put(
+                    "--safety-margin " + exact(settings.leaseTtlMillis() / 10),
+                    "safety_margin is " + exact(settings.safetyMarginMillis()) + " of "
+                            + exact(settings.leaseTtlMillis()) + ": too little for clock drift and the time to stop");
+        }
+        if (settings.failback() && settings.holdDownMillis() < settings.leaseTtlMillis()) {
+            warnings.put(
+                    "--hold-down 5m",
+                    "hold_down is " + exact(settings.holdDownMillis()) + ", less than lease_ttl = "
+                            + exact(settings.leaseTtlMillis())
+                            + ": the lease may move back after every short recovery");
+        }
+        warnings.forEach((option, text) -> warn(PoolCheck.SETTINGS, text, "coordctl pool set " + name + " " + option));
+    }
+
+    /** Warnings about valid settings with surprising effects, by the option that corrects them. */
+    public static Map<String, String> settingsWarnings(PoolSettings settings) {
+        Map<String, String> warnings = new LinkedHashMap<>();
+        if (settings.leaseTtlMillis() < SHORT_LEASE_MILLIS) {
+            warnings.put(
+                    "--lease-ttl " + exact(SHORT_LEASE_MILLIS),
+                    "lease_ttl is " + exact(settings.leaseTtlMillis())
+                            + ": an election in the cluster may stop the primary");
+        }
+        if (settings.drainTimeoutMillis() < settings.checkInIntervalMillis()) {
+            warnings.put(
+                    "--drain-timeout " + exact(settings.checkInIntervalMillis()),
+                    "drain_timeout is " + exact(settings.drainTimeoutMillis()) + ", less than check_in_interval = "
+                            + exact(settings.checkInIntervalMillis()) + ": planned handovers may be cancelled");
+        }
+        return warnings;
+    }
+
+    private static String exact(long millis) {
+        return DurationText.write(Duration.ofMillis(millis));
+    }
+
+    /** The first few that match; empty if none does. */
+    private String names(Predicate<InstanceView> filter) {
+        return pool.notableInstances().stream()
+                .filter(filter)
+                .limit(3)
+                .map(each -> each.id().value())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private void problem(PoolCheck kind, String text, String remedy) {
+        add(kind, Severity.SEVERITY_PROBLEM, text, remedy);
+    }
+
+    private void warn(PoolCheck kind, String text, String remedy) {
+        add(kind, Severity.SEVERITY_WARNING, text, remedy);
+    }
+
+    private void add(PoolCheck kind, Severity severity, String text, String remedy) {
+        found.add(Finding.newBuilder()
+                .setCheck(kind.check)
+                .setSeverity(severity)
+                .setTitle(kind.title)
+                .setText(text)
+                .setRemedy(remedy)
+                .setRank(kind.rank)
+                .build());
+    }
+
+    /** Kinds of findings, the most urgent first. Users' scripts know the names of the checks. */
+    private enum PoolCheck {
+        NO_PRIMARY(1, "primary", "no primary"),
+        DUAL_CLAIM(2, "dual-claim", "dual claim"),
+        DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
+        GRANTS_NOTHING(4, "primary", "no grants"),
+        PRIMARY_AWAITED(5, "primary", "waiting for primary"),
+        BOOTSTRAPPING(6, "primary", "bootstrapping"),
+        RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
+        NO_SUCCESSOR(8, "successor", "no successor"),
+        MANY_INSTANCES(9, "seats", "too many instances"),
+        DRAINING(10, "drain", "draining"),
+        PAUSED(11, "pause", "paused"),
+        FLAPPING(12, "flapping", "flapping"),
+        SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
+        CORDONED(14, "cordon", ""),
+        SETTINGS(15, "settings", "");
+
+        private final int rank;
+        private final String check;
+        private final String title;
+
+        PoolCheck(int rank, String check, String title) {
+            this.rank = rank;
+            this.check = check;
+            this.title = title;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.coordinator.server.api.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Requester;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class ChangeTextTest {
+
+    private static final Requester ALICE = new Requester("alice@laptop from 10.0.0.9", "deploy 42");
+
+    /** The lease of a killed primary continues while no instance works: users notice a longer gap than the cluster. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            EXPIRED     | 73 | 5873 | lease expired after 4 missed check-ins; took over 73ms after the lease ended; a was last seen 5.8s before
+            EXPIRED     | 73 | 73   | lease expired after 4 missed check-ins; took over 73ms after the lease ended
+            SWITCHOVER  | 0  | 9000 | switchover; took over at once; a was last seen 9s before
+            SWITCHOVER  | 0  | 0    | switchover
+            FIRST       | 50 | 0    | the pool's first primary
+            UNSAFE_NOW  | 0  | 0    | unsafe now
+            """)
+    void aGrantSaysWhyAndHowLongThereWasNoPrimary(ChangeCause cause, long vacant, long silent, String reason) {
+        Trigger trigger = new Trigger(cause, Requester.NONE, cause == ChangeCause.EXPIRED ? 4 : 0);
+
+        assertThat(ChangeText.of(change(ChangeKind.GRANTED, trigger, vacant, silent, 0)))
+                .isEqualTo("b is primary, epoch 18, after a: " + reason);
+    }
+
+    @Test
+    void theOperatorAndTheCommentAreLast() {
+        Trigger trigger = new Trigger(ChangeCause.REQUESTED, ALICE, 0);
+
+        assertThat(ChangeText.of(change(ChangeKind.SWITCHOVER_SCHEDULED, trigger, 0, 0, 1_772_366_400_123L)))
+                .isEqualTo("a switchover to b is scheduled for 2026-03-01T12:00:00Z "
+                        + "by alice@laptop from 10.0.0.9: deploy 42");
+    }
+
+    @Test
+    void aCommentWithoutOperatorIsWhatTheInstanceReported() {
+        Trigger trigger = new Trigger(ChangeCause.UNELECTABLE, new Requester("", "disk full"), 0);
+
+        assertThat(ChangeText.of(change(ChangeKind.DRAINING, trigger, 0, 0, 0)))
+                .isEqualTo(
+                        "a is asked to stop, epoch 18, and b takes over next: unelectable; reported reason: disk full");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyKindHasATextWithoutCause(ChangeKind kind) {
+        assertThat(ChangeText.of(change(kind, Trigger.NONE, 0, 0, 0)))
+                .isNotBlank()
+                .doesNotContain(": ");
+        assertThat(ChangeText.severity(kind)).isNotNull();
+    }
+
+    private static Change change(ChangeKind kind, Trigger trigger, long vacant, long silent, long scheduled) {
+        return new Change(
+                new PoolName("orders"),
+                kind,
+                trigger,
+                Optional.of(InstanceId.of("a")),
+                Optional.of(InstanceId.of("b")),
+                18,
+                1_772_366_400_000L,
+                vacant,
+                silent,
+                scheduled,
+                List.of());
+    }
+}

@@ -1,4 +1,0 @@
-package dev.coordinator.server.hostile;
-
-/** Ports of a test node on loopback. */
-public record TargetNode(int grpc, int http, int raft) {}

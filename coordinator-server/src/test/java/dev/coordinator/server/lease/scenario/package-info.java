@@ -1,5 +1,0 @@
-/** Scenarios of the lease as text files: parsed, run, and compared or rewritten. */
-@NullMarked
-package dev.coordinator.server.lease.scenario;
-
-import org.jspecify.annotations.NullMarked;

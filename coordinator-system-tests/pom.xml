@@ -1,0 +1,261 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.coordinator</groupId>
+    <artifactId>coordinator-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>coordinator-system-tests</artifactId>
+  <name>Coordinator: system tests</name>
+  <description>Tests that start real nodes, clients and commands.</description>
+
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Most tests wait for nodes and leases. -->
+    <forks>2</forks>
+    <alone.skip>false</alone.skip>
+    <skipTests>false</skipTests>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-lease</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-server</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-cli</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <forkCount>${forks}</forkCount>
+        </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>**/hostile/*IT.java</exclude>
+                <exclude>**/faults/*IT.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- These load the machine, or check how soon a cluster recovers. -->
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <forkCount>1</forkCount>
+              <skipTests>${skipTests}</skipTests>
+              <skip>${alone.skip}</skip>
+              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
+              <includes>
+                <include>**/hostile/*IT.java</include>
+                <include>**/faults/*IT.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- With -Dit.test, the second execution would run the same tests again. -->
+    <profile>
+      <id>chosen-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <alone.skip>true</alone.skip>
+      </properties>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Pfigures: measures a cluster of three processes, prints lines that begin with FIGURE. -->
+    <profile>
+      <id>figures</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/Figures.java</include>
+                <include>**/WaitingFigures.java</include>
+                <include>**/NotificationFigures.java</include>
+                <include>**/ElectionFigures.java</include>
+              </includes>
+              <!-- This process generates the load on the same processors as the nodes. In its first seconds, the
+                   optimizing compiler would occupy one of them. -->
+              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Phostile -Dhostile.minutes=10 -pl coordinator-system-tests -am: hostile traffic next to good
+         check-ins; prints lines that begin with HOSTILE. -->
+    <profile>
+      <id>hostile</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/HostileTraffic.java</include>
+              </includes>
+              <!-- As for the figures: this process generates the load. -->
+              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Pmembership -Dmembership.rounds=50 -pl coordinator-system-tests -am: nodes leave and join a cluster of
+         five under load, while the leader changes constantly. -->
+    <profile>
+      <id>membership</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/MembershipIT.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- .ci/upgrade: upgrades a cluster from an earlier release and back. -->
+    <profile>
+      <id>upgrade</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/UpgradeRun.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Ppeers -pl coordinator-system-tests -am: compares check-ins with etcd, which must be
+         in PATH, and with plain gRPC; prints lines that begin with PEERS. -->
+    <profile>
+      <id>peers</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/PeerFigures.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Pscale -pl coordinator-system-tests -am: measures clusters with 1,000 to 1,000,000
+         instances in a quarter of an hour; prints lines that begin with SCALE. -Dscale.pools=334,33334 chooses other
+         sizes, in pools of three. -->
+    <profile>
+      <id>scale</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/ScaleFigures.java</include>
+              </includes>
+              <argLine>${test.jvm} -Xmx2g -XX:TieredStopAtLevel=1</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,100 @@
+package dev.coordinator.cli.bench;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
+import dev.coordinator.cli.cluster.ClusterStatus;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.client.Endpoint;
+import dev.coordinator.system.harness.NodeProcesses;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Three nodes in processes of their own, to be measured. */
+final class BenchNodes {
+
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final int COUNT = 3;
+
+    private final Path folder;
+    private final Map<String, String> environment;
+    private final Map<String, Process> byLog = new HashMap<>();
+    private final NodeProcesses nodes;
+
+    /** @param environment additional environment variables of the nodes */
+    BenchNodes(Path folder, Map<String, String> environment) throws IOException, InterruptedException {
+        this.folder = folder;
+        this.environment = environment;
+        this.nodes = NodeProcesses.begin(folder, COUNT, this::launch);
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> !addresses(NodeSelection.leader).isEmpty()
+                            && addresses(NodeSelection.followers).size() == COUNT - 1);
+        } catch (ConditionTimeoutException neverReady) {
+            nodes.killAll();
+            throw neverReady;
+        }
+    }
+
+    /** Starts another process. The caller must end it. */
+    Process launch(String log, String... command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(folder.resolve(log).toFile()));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        byLog.put(log, process);
+        return process;
+    }
+
+    List<String> addresses(NodeSelection nodeSelection) {
+        try (ClusterClient clusterClient = connect()) {
+            return nodeSelection.select(ClusterStatus.collect(clusterClient)).stream()
+                    .map(Endpoint::toString)
+                    .toList();
+        }
+    }
+
+    ClusterClient connect() {
+        return connect(Duration.ofSeconds(5));
+    }
+
+    /** Returns a client with this request timeout. */
+    ClusterClient connect(Duration timeout) {
+        return new ClusterClient(Endpoint.parseAll(nodes.endpoints()), timeout);
+    }
+
+    NodeProcesses stage() {
+        return nodes;
+    }
+
+    /** Process ids of the running nodes. */
+    List<Long> pids() {
+        return byLog.values().stream()
+                .filter(Process::isAlive)
+                .map(Process::pid)
+                .toList();
+    }
+
+    /** Opens a connection for the load worker with this number. */
+    static ManagedChannel open(List<String> to, int worker, EventLoop loop) {
+        return NettyChannelBuilder.forTarget(to.get(worker % to.size()))
+                .usePlaintext()
+                .eventLoopGroup(loop)
+                .channelType(NioSocketChannel.class)
+                .directExecutor()
+                .build();
+    }
+}

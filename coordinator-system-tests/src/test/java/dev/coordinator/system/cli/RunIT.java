@@ -1,0 +1,379 @@
+package dev.coordinator.system.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import dev.coordinator.system.harness.ClusterCli;
+import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.ProgramRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * {@code coordctl run} while it, its program or the nodes are killed or suspended, observed by what the programs write.
+ * Leases last 2.7 s and are renewed every second.
+ */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class RunIT {
+
+    private static final double LEASE = 2.7;
+    private static final String STUBBORN = "stubborn";
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterFixture cluster;
+
+    private String pool = "";
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
+        cluster = new ClusterFixture(folder, 1);
+    }
+
+    @BeforeEach
+    void makePool(TestInfo test) {
+        pool = test.getTestMethod().orElseThrow().getName();
+        cluster.pool(pool, "3s");
+    }
+
+    /** No test may run two programs of a pool at the same time. */
+    @AfterEach
+    void assertProgramsNeverOverlapped() throws Exception {
+        cluster.requireNeverTwoAtOnce(pool);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void aKilledCoordctlTakesItsProgramAlongAndItsNextRunFollowsAtOnce() throws Exception {
+        cluster.pool(pool, "60s"); // The lease has not expired when the next run begins.
+        Process first = run("a", STUBBORN);
+        ProgramRun before = cluster.awaitProgram(pool, 0);
+
+        first.destroyForcibly().waitFor();
+        Process second = run("a");
+        ProgramRun after = cluster.awaitProgram(pool, 1);
+
+        assertThat(before.isAlive()).isFalse();
+        assertThat(after.epoch()).isGreaterThan(before.epoch());
+        assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_SUPERSEDED");
+        stop(second, 3);
+    }
+
+    /** Cause of the end of the lease under which a program ran. */
+    private String causeOfEnd(ProgramRun program) throws Exception {
+        assertThat(cluster.run("history", pool, "-o", "json")).isZero();
+        return ClusterCli.parseJson(cluster.output()).getAsJsonArray("changes").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(change -> change.get("kind").getAsString().equals("CHANGE_KIND_VACATED")
+                        && change.get("epoch").getAsLong() == program.epoch())
+                .map(change -> change.get("cause").getAsString())
+                .collect(Collectors.joining(","));
+    }
+
+    @Test
+    void aSuspendedCoordctlLosesItsProgramBeforeItsLease() throws Exception {
+        Process frozen = run("a", STUBBORN);
+        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process rival = run("b");
+
+        ClusterFixture.signal("STOP", frozen.pid());
+        ProgramRun after = cluster.awaitProgram(pool, 1);
+        assertThat(after.instance()).isEqualTo("b");
+        assertThat(before.isAlive()).isFalse();
+        ClusterFixture.signal("CONT", frozen.pid());
+        stop(rival, 3);
+
+        ProgramRun again = cluster.awaitProgram(pool, 2);
+        assertThat(again.instance()).isEqualTo("a");
+        frozen.destroy();
+        assertThat(frozen.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
+    }
+
+    @Test
+    void aProgramThatEndsReleasesTheLeaseAndItsStatusIsReturned() throws Exception {
+        Process run = run("a");
+        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process rival = run("b");
+        awaitSuccessor();
+
+        ClusterFixture.signal("KILL", before.process());
+
+        assertThat(run.waitFor()).isEqualTo(137);
+        assertThat(cluster.awaitProgram(pool, 1).instance()).isEqualTo("b");
+        assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_LEFT");
+        stop(rival, 3);
+    }
+
+    @Test
+    void aProgramThatFailsIsRestartedInTheSameEpoch() throws Exception {
+        Process run = cluster.startRun(pool, "a", List.of("--restart", "on-failure", "--restart-delay", "100ms"));
+        ProgramRun before = cluster.awaitProgram(pool, 0);
+
+        ClusterFixture.signal("KILL", before.process());
+        ProgramRun after = cluster.awaitProgram(pool, 1);
+
+        assertThat(before.reason()).isEqualTo("GRANTED");
+        assertThat(after.reason()).isEqualTo("RESTARTED");
+        assertThat(after.epoch()).isEqualTo(before.epoch());
+        stop(run, 3);
+    }
+
+    @Test
+    void withoutNodesTheProgramRunsUntilTheLocalLeaseEnds() throws Exception {
+        Process run = run("a", STUBBORN);
+        cluster.awaitProgram(pool, 0);
+
+        cluster.nodes().kill(0);
+        double killed = uptime();
+        cluster.awaitEnd(cluster.programs(pool).get(0));
+        ProgramRun before = cluster.programs(pool).get(0);
+        assertThat(before.last()).isBetween(killed, killed + LEASE);
+        assertThat(run.isAlive()).isTrue();
+        cluster.nodes().startAgain();
+
+        assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
+        run.destroy();
+        assertThat(run.waitFor()).isEqualTo(137);
+    }
+
+    @Test
+    void aKilledWatchdogIsReplaced() throws Exception {
+        Process run = run("a");
+        ProgramRun program = cluster.awaitProgram(pool, 0);
+        ProcessHandle watchdog = watchdogOf(pool);
+        assertThat(watchdog.info().commandLine().orElse(""))
+                .as("what pkill -f coordctl looks at")
+                .doesNotContain("coordctl");
+
+        watchdog.destroyForcibly();
+        await().atMost(ClusterFixture.PATIENCE)
+                .until(() -> cluster.watchdogs().stream()
+                        .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool)));
+        assertThat(program.isAlive()).isTrue();
+        run.destroyForcibly().waitFor();
+
+        cluster.awaitEnd(program);
+    }
+
+    @Test
+    void aSecondRunIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
+        Process run = run("a", STUBBORN);
+        ProgramRun orphan = cluster.awaitProgram(pool, 0);
+        String[] again = {
+            "run", "--pool", pool, "--id", "a", "--state-dir", cluster.state().toString(), "true"
+        };
+
+        assertThat(cluster.runProcess(again)).isEqualTo(5);
+        assertThat(cluster.output()).contains(pool, Long.toString(run.pid()));
+
+        ClusterFixture.signal("STOP", watchdogOf(pool).pid());
+        run.destroyForcibly().waitFor();
+        assertThat(cluster.runProcess(again)).isEqualTo(5);
+        assertThat(cluster.output()).contains(pool);
+
+        ClusterFixture.signal("CONT", watchdogOf(pool).pid());
+        cluster.awaitEnd(orphan);
+        assertThat(cluster.runProcess(again)).isZero();
+    }
+
+    @Test
+    void hooksRunBeforeAndAfterTheProgramAndSignalsAreForwarded() throws Exception {
+        Path hookLog = cluster.file(pool);
+        String logVariables =
+                " $COORDINATOR_POOL $COORDINATOR_INSTANCE $COORDINATOR_EPOCH $COORDINATOR_REASON >>" + hookLog;
+        Process run = cluster.startRun(
+                pool,
+                "a",
+                List.of(
+                        "--on-primary",
+                        "echo up" + logVariables,
+                        "--on-standby",
+                        "echo down" + logVariables + "; sleep 60",
+                        "--hook-timeout",
+                        "500ms"));
+        String whose = pool + " a " + cluster.awaitProgram(pool, 0).epoch();
+        assertThat(hookLog).hasContent("up " + whose + " GRANTED");
+
+        ClusterFixture.signal("USR1", run.pid());
+        await().atMost(ClusterFixture.PATIENCE).until(() -> Files.exists(cluster.signals()));
+        stop(run, 3);
+
+        assertThat(hookLog).hasContent("up " + whose + " GRANTED\ndown " + whose + " CLOSED");
+        assertThat(cluster.signals()).hasContent("a got USR1");
+    }
+
+    @Test
+    void anUnhealthyPrimaryStopsItsProgramAndReleasesTheLease() throws Exception {
+        cluster.pool(pool, "5m"); // The rival must not depend on an expiry.
+        Path healthy = Files.createFile(cluster.file("healthy"));
+        Process run = cluster.startRun(
+                pool,
+                "a",
+                List.of(
+                        "--health-command",
+                        "test -e " + healthy,
+                        "--health-interval",
+                        "100ms",
+                        "--health-failures",
+                        "2"));
+        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process rival = run("b");
+        awaitSuccessor();
+
+        Files.delete(healthy);
+        assertThat(cluster.awaitProgram(pool, 1).instance()).isEqualTo("b");
+        assertThat(before.isAlive()).isFalse();
+        assertThat(cluster.run("instances", pool, "-o", "wide")).isZero();
+        assertThat(cluster.output()).contains("health");
+
+        Files.createFile(healthy);
+        awaitSuccessor();
+        stop(rival, 3);
+        assertThat(cluster.awaitProgram(pool, 2).instance()).isEqualTo("a");
+        stop(run, 3);
+    }
+
+    /** Arguments, environment, limits, signals, working directory and input, byte for byte. */
+    @Test
+    void aProgramHasTheEnvironmentOfItsCaller() throws Exception {
+        Process other = run("a"); // The check after each test needs a program.
+        cluster.awaitProgram(pool, 0);
+        Path program = Files.writeString(cluster.file("caller.sh"), """
+            printf '<%s>\\n' "$@"
+            env -0 | tr '\\n\\0' ' \\n' | grep -av '^\\(_\\|COORD[A-Z_]*\\)=' | sort
+            grep -a '^SigI' /proc/self/status
+            ulimit -a; umask; nice; pwd; cat
+            """);
+        String caller =
+                "ulimit -Sn 700; umask 027; trap '' PIPE; cd /; export version=1 jar=2 line=3 LANG=xx; unset LC_ALL;"
+                        + " printf 'in\\0put' | env my.variable=4 $'latin=Z\\xfcrich' nice -n 3 %s"
+                        + " bash " + program + " $'Z\\xc3\\xbcrich' $'Z\\xfcrich' '' '*' @" + program + " -- --help >"
+                        + cluster.file("%s");
+
+        assertThat(inBash(caller.formatted("", "without"))).isZero();
+        String run = ClusterFixture.BIN.resolve("coordctl") + " run --stdin --pool " + pool + "-2 --id a --state-dir "
+                + cluster.state() + " --";
+        assertThat(inBash(caller.formatted(run, "with"))).isZero();
+
+        assertThat(Files.readString(cluster.file("with"), ISO_8859_1))
+                .contains("my.variable=4", "in\0put")
+                .isEqualTo(Files.readString(cluster.file("without"), ISO_8859_1));
+        stop(other, 3);
+    }
+
+    /** Most containers and cron jobs have no locale. */
+    @Test
+    void withoutALocaleTextIsStoredAsTyped() throws Exception {
+        Process run = run("a");
+        cluster.awaitProgram(pool, 0);
+
+        String pause = " pause " + pool + " --comment @$'Z\\xc3\\xbcrich'";
+        assertThat(inBash("unset LANG LC_CTYPE; LC_ALL=C " + ClusterFixture.BIN.resolve("coordctl") + pause))
+                .isZero();
+
+        assertThat(cluster.run("history", pool)).isZero();
+        assertThat(cluster.output()).contains("@Z\u00fcrich");
+        stop(run, 3);
+    }
+
+    private static int inBash(String line) throws Exception {
+        return cluster.started(ClusterFixture.withCleanEnvironment(
+                                Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpoints()), "bash", "-c", line)
+                        .redirectErrorStream(true)
+                        .redirectOutput(cluster.file("bash.log").toFile()))
+                .waitFor();
+    }
+
+    /** QUIT is the stop signal of the container images of nginx and php-fpm. */
+    @Test
+    void quitStopsTheProgramGracefullyWithoutAThreadDump() throws Exception {
+        Process run = cluster.startRun(pool, "a", List.of("--stop-signal", "TERM"));
+        ProgramRun program = cluster.awaitProgram(pool, 0);
+
+        ClusterFixture.signal("QUIT", run.pid());
+
+        assertThat(run.waitFor()).isEqualTo(3);
+        assertThat(program.isAlive()).isFalse();
+        assertThat(Files.readString(cluster.file("run-a.log"))).doesNotContain("thread dump");
+    }
+
+    /**
+     * sudo, daemons and the child processes of many languages close inherited files. Here coordctl and its watchdog are
+     * killed.
+     */
+    @Test
+    void aProgramThatClosedItsLockPreventsASecondOne() throws Exception {
+        Process run = cluster.startRun(pool, "a", List.of(), STUBBORN, "closed");
+        ProgramRun orphan = cluster.awaitProgram(pool, 0);
+        ProcessHandle watchdog = watchdogOf(pool);
+        ClusterFixture.signal("STOP", watchdog.pid());
+        run.destroyForcibly().waitFor();
+        watchdog.destroyForcibly();
+        await().atMost(ClusterFixture.PATIENCE).until(() -> !watchdog.isAlive());
+
+        assertThat(cluster.runProcess(
+                        "run",
+                        "--pool",
+                        pool,
+                        "--id",
+                        "a",
+                        "--state-dir",
+                        cluster.state().toString(),
+                        "true"))
+                .isEqualTo(5);
+        assertThat(cluster.output()).contains(Long.toString(orphan.process()));
+        assertThat(orphan.isAlive()).isTrue();
+        ClusterFixture.signal("KILL", orphan.process());
+    }
+
+    private Process run(String instance, String... programArguments) throws Exception {
+        return cluster.startRun(pool, instance, List.of(), programArguments);
+    }
+
+    private static void stop(Process run, int status) throws InterruptedException {
+        run.destroy();
+        assertThat(run.waitFor()).isEqualTo(status);
+    }
+
+    private void awaitSuccessor() {
+        await().atMost(ClusterFixture.PATIENCE).until(() -> cluster.hasSuccessor(pool));
+    }
+
+    private static ProcessHandle watchdogOf(String pool) {
+        return cluster.watchdogs().stream()
+                .filter(each -> isOf(each, pool))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isOf(ProcessHandle watchdog, String pool) {
+        return ClusterFixture.commandLineAndEnvironment(watchdog).contains("/" + pool + ".d/");
+    }
+
+    private static double uptime() throws Exception {
+        return Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0]);
+    }
+}

@@ -1,0 +1,304 @@
+package dev.coordinator.system.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The recipes of clients/recipes with a real node, while their primary is killed or frozen. */
+@Execution(ExecutionMode.CONCURRENT) // They mostly wait.
+final class RecipesIT {
+
+    private static final Path CLIENTS =
+            Path.of("..", "clients").toAbsolutePath().normalize();
+    private static final Path RECIPES = CLIENTS.resolve("recipes");
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String SQL = """
+            import sqlite3, sys
+            database = sqlite3.connect(sys.argv[1], timeout=30, isolation_level=None)
+            for statement in sys.argv[2:]:
+                for row in database.execute(statement):
+                    print(*row)
+            """;
+
+    private static final String LATE_WRITE = """
+            import sqlite3, sys
+            from fence import fenced
+            with fenced(sqlite3.connect(sys.argv[1], isolation_level=None), 'nightly', int(sys.argv[2])):
+                print('written')
+            """;
+
+    @TempDir
+    private static Path nodeFolder;
+
+    private static DevNode node;
+
+    @TempDir
+    Path folder;
+
+    private final List<Process> processes = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = DevNode.start(nodeFolder, "recipes");
+        await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
+        for (String pool : List.of("nightly", "schema", "orders", "gateway")) {
+            node.send(
+                    "PATCH",
+                    "/v1/pools/" + pool + "/settings",
+                    "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @AfterEach
+    void killProcesses() throws InterruptedException {
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void nightlyJobIsDoneOnceAlthoughTheFirstHostDies() throws Exception {
+        createDatabase();
+        long epoch = node.send("POST", "/v1/pools/nightly/instances/dead:checkIn", "{}")
+                .get("epoch")
+                .getAsLong();
+
+        List<Process> hosts = List.of(python("nightly.py", "b"), python("nightly.py", "c"));
+        for (Process host : hosts) {
+            assertEnds(host);
+        }
+        assertThat(sql("SELECT count(*) FROM reports")).isEqualTo("1");
+
+        Process late = start("python3", "-c", LATE_WRITE, database(), Long.toString(epoch));
+        assertThat(late.waitFor()).isEqualTo(1);
+        assertThat(output(late)).contains("Fenced: epoch " + epoch + " of nightly has ended");
+    }
+
+    @Test
+    void migrationsRunOnceWhileAllInstancesStart() throws Exception {
+        createDatabase();
+
+        List<Process> instances = List.of(python("migrate.py", "a"), python("migrate.py", "b"));
+
+        for (Process instance : instances) {
+            assertEnds(instance);
+            assertThat(output(instance)).contains("the schema is ready");
+        }
+        assertThat(sql("SELECT name FROM customers")).isEqualTo("the first");
+    }
+
+    @Test
+    void ordersAreBookedOnceAndInOrderWhileConsumersFreezeAndDie() throws Exception {
+        createDatabase();
+        Process first = python("consume.py", "a");
+        await().atMost(PATIENCE).until(() -> node.passesProbe("/v1/pools/orders/instances/a:primary"));
+        Process second = python("consume.py", "b");
+        freezeOutsideOfATransaction(first);
+
+        order(1, 2, 3);
+        awaitOrdersAreBooked();
+        signal(first, "CONT");
+        order(4, 5);
+        awaitOrdersAreBooked();
+        second.destroyForcibly().waitFor();
+        order(6);
+        awaitOrdersAreBooked();
+
+        assertThat(sql("SELECT id, amount FROM ledger ORDER BY rowid").lines())
+                .containsExactly("1 10", "2 20", "3 30", "4 40", "5 50", "6 60");
+        assertThat(first.isAlive()).as(output(first)).isTrue();
+    }
+
+    @Test
+    void webSocketsFollowThePrimaryWhenItFreezes() throws Exception {
+        InstalledTools.require("node");
+        Path haproxy = InstalledTools.require("haproxy");
+        Path program = Files.copy(RECIPES.resolve("gateway.mjs"), folder.resolve("gateway.mjs"));
+        Path modules = Files.createDirectory(folder.resolve("node_modules"));
+        String installed = modules.resolve("coordinator-client").toString();
+        assertThat(start("cp", "-r", CLIENTS.resolve("node").toString(), installed)
+                        .waitFor())
+                .isZero();
+        List<Integer> ports = FreePorts.draw(3);
+        Process first = start("node", program.toString(), "a", ports.get(0).toString());
+        await().atMost(PATIENCE).until(() -> node.passesProbe("/v1/pools/gateway/instances/a:primary"));
+        start("node", program.toString(), "b", ports.get(1).toString());
+        String configuration = Files.readString(Path.of("..", "deploy", "balancers", "haproxy.cfg"))
+                .replace("/pools/demo/", "/pools/gateway/")
+                .replace("127.0.0.1:8080", "127.0.0.1:" + ports.get(2))
+                .replace("7402", node.url().substring(node.url().lastIndexOf(':') + 1))
+                .replace("9001", ports.get(0).toString())
+                .replace("9002", ports.get(1).toString());
+        start(
+                haproxy.toString(),
+                "-db",
+                "-f",
+                Files.writeString(folder.resolve("haproxy.cfg"), configuration).toString());
+
+        Client client = connect(ports.get(2));
+        long epoch = client.epoch.join();
+        signal(first, "STOP");
+        await().atMost(PATIENCE).until(client.closed::isDone);
+
+        assertThat(connect(ports.get(2)).epoch.join()).isGreaterThan(epoch);
+    }
+
+    /** Connects again until a gateway accepts the connection and sends something. */
+    private static Client connect(int port) {
+        Client client = new Client();
+        await().atMost(PATIENCE).until(() -> {
+            try {
+                HttpClient.newHttpClient()
+                        .newWebSocketBuilder()
+                        .buildAsync(URI.create("ws://127.0.0.1:" + port + "/"), client)
+                        .join();
+                return true;
+            } catch (CompletionException e) {
+                return false;
+            }
+        });
+        client.epoch.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return client;
+    }
+
+    private static final class Client implements WebSocket.Listener {
+
+        final CompletableFuture<Long> epoch = new CompletableFuture<>();
+        final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+        @Override
+        public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+            epoch.complete(JsonParser.parseString(text.toString())
+                    .getAsJsonObject()
+                    .get("epoch")
+                    .getAsLong());
+            socket.request(1);
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            closed.complete(true);
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void onError(WebSocket socket, Throwable error) {
+            closed.complete(true);
+        }
+    }
+
+    /** A process that is frozen in a transaction of SQLite would block all others. */
+    private void freezeOutsideOfATransaction(Process process) throws IOException, InterruptedException {
+        for (int attempt = 0; attempt < 20; attempt++) {
+            signal(process, "STOP");
+            if (run("PRAGMA busy_timeout = 200", "BEGIN IMMEDIATE", "ROLLBACK").exitValue() == 0) {
+                return;
+            }
+            signal(process, "CONT");
+        }
+        throw new AssertionError("the database is always locked");
+    }
+
+    private static void signal(Process process, String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private void order(int... ids) throws IOException, InterruptedException {
+        sql(IntStream.of(ids)
+                .mapToObj(id -> "INSERT INTO orders VALUES (" + id + ", " + 10 * id + ")")
+                .toArray(String[]::new));
+    }
+
+    private void awaitOrdersAreBooked() {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> sql("SELECT count(*) FROM orders").equals("0"));
+    }
+
+    private void createDatabase() throws IOException, InterruptedException {
+        InstalledTools.require("python3");
+        sql(Files.readString(RECIPES.resolve("schema.sql")).split(";"));
+    }
+
+    private String database() {
+        return folder.resolve("app.db").toString();
+    }
+
+    /** Runs statements and returns their rows. */
+    private String sql(String... statements) throws IOException, InterruptedException {
+        Process process = run(statements);
+        assertThat(process.exitValue()).as(output(process)).isZero();
+        return output(process).strip();
+    }
+
+    private Process run(String... statements) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("python3", "-c", SQL, database()));
+        command.addAll(List.of(statements));
+        Process process = start(command.toArray(String[]::new));
+        process.waitFor();
+        return process;
+    }
+
+    private Process python(String recipe, String instance) throws IOException {
+        return start("python3", RECIPES.resolve(recipe).toString(), database(), instance);
+    }
+
+    private void assertEnds(Process process) throws IOException, InterruptedException {
+        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.exitValue()).as(output(process)).isZero();
+    }
+
+    private Process start(String... command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(processes.size() + ".log").toFile());
+        builder.environment().put("COORDINATOR_URLS", node.url());
+        builder.environment().put("PYTHONPATH", CLIENTS.resolve("python") + ":" + RECIPES);
+        builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    private String output(Process process) throws IOException {
+        int number = IntStream.range(0, processes.size())
+                .filter(each -> processes.get(each) == process)
+                .findFirst()
+                .orElseThrow();
+        return Files.readString(folder.resolve(number + ".log"));
+    }
+}

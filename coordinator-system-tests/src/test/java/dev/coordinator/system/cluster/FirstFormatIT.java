@@ -1,0 +1,271 @@
+package dev.coordinator.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import dev.coordinator.server.config.ConfigurationLoader;
+import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.server.node.CoordinatorNode;
+import dev.coordinator.server.node.ProcessFailStop;
+import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.webhook.Receiver;
+import dev.coordinator.testing.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the first release stored and said: the present release must read it and say the same. */
+final class FirstFormatIT {
+
+    private static final String FIXTURES = "/formats/1/";
+
+    /** By their epochs. While the first release ran, nothing listened at the address of its webhook. */
+    private static final Set<Integer> UNDELIVERED_GRANTS =
+            IntStream.rangeClosed(1, 13).boxed().collect(Collectors.toSet());
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    Path folder;
+
+    private final List<Integer> ports = FreePorts.draw(3);
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @BeforeEach
+    void unpack() throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(fixture("files.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = folder.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectory(file);
+                } else {
+                    Files.copy(zip, file);
+                    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aNodeContinuesFromTheDataFolder() throws Exception {
+        try (Receiver pager = Receiver.answering(200)) {
+            Path configuration = configuration("first-format", "data", pager.url());
+            try (CoordinatorNode node = start(configuration)) {
+                assertThat(node.httpPort()).hasValue(ports.get(2));
+                assertResponses("started.json");
+                await().atMost(PATIENCE).until(() -> grants(pager).equals(UNDELIVERED_GRANTS));
+                assertThat(get("/metrics").body().lines()).containsAll(lines("metrics.txt"));
+            }
+        }
+    }
+
+    @Test
+    void aBackupIsRestored() throws Exception {
+        String backup = folder.resolve("state.backup").toString();
+        String clusterId = run("new-cluster-id", "--restore", backup).strip();
+        Path configuration = configuration(clusterId, "restored", URI.create("http://127.0.0.1:1/"));
+        run("restore", "--config", configuration.toString(), backup);
+
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertResponses("restored.json");
+        }
+    }
+
+    /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
+    @Test
+    void everyFieldKeepsItsNumberNameAndType() throws IOException {
+        try (InputStream present =
+                Objects.requireNonNull(FirstFormatIT.class.getResourceAsStream("/dev/coordinator/protos.binpb"))) {
+            Set<String> first = fields(FileDescriptorSet.parseFrom(Files.readAllBytes(folder.resolve("protos.binpb"))));
+
+            assertThat(first).hasSizeGreaterThan(800);
+            assertThat(fields(FileDescriptorSet.parseFrom(present))).containsAll(first);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tls.yaml", "unix.yaml"})
+    void everyConfigurationKeyIsAccepted(String name) throws Exception {
+        Path file = Files.writeString(folder.resolve(name), text(name));
+
+        assertThat(ConfigurationLoader.load(file, Map.of(), List.of()).cluster().id())
+                .isEqualTo("first");
+    }
+
+    /** {@link LogEventsReferenceTest} makes sure that the page matches the source. */
+    @Test
+    void everyLogEventKeepsItsName() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "reference", "log-events.md"));
+
+        assertThat(lines("log-events.txt")).allSatisfy(event -> assertThat(page).contains("\n| `" + event + "` |"));
+    }
+
+    /** The addresses in the data directory are not free on every machine, so the node listens at others. */
+    private Path configuration(String clusterId, String data, URI webhook) throws IOException {
+        Path secret = Files.writeString(folder.resolve("secret"), "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw\n");
+        Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+        return Files.writeString(folder.resolve("node.yaml"), """
+                node: {id: n1, data_dir: "%s"}
+                cluster:
+                  id: %s
+                  nodes: [{id: n1, raft: "127.0.0.1:7401", api: "127.0.0.1:7400"}]
+                api: {listen: "127.0.0.1:%d"}
+                raft: {listen: "127.0.0.1:%d"}
+                http: {listen: "127.0.0.1:%d"}
+                metrics: {max_pools: 100}
+                webhooks: [{name: pager, url: "%s", secret_files: ["%s"]}]
+                """.formatted(
+                        folder.resolve(data), clusterId, ports.get(0), ports.get(1), ports.get(2), webhook, secret));
+    }
+
+    private CoordinatorNode start(Path configuration) throws Exception {
+        CoordinatorNode node = CoordinatorNode.start(
+                ConfigurationLoader.load(configuration, Map.of(), List.of()), new ProcessFailStop());
+        await().atMost(PATIENCE).until(() -> get("/v1/pools").statusCode() == 200);
+        return node;
+    }
+
+    /** Runs a command of the server that must succeed, and returns what it prints. */
+    private static String run(String... arguments) {
+        CommandRun run = CommandRun.of(arguments);
+        assertThat(run.status()).as(run.output()).isEqualTo(ServerExitStatus.OK);
+        return run.out();
+    }
+
+    private void assertResponses(String expected) throws Exception {
+        List<String> differences = new ArrayList<>();
+        for (Map.Entry<String, JsonElement> response : json(expected).entrySet()) {
+            compare(
+                    response.getKey(),
+                    response.getValue(),
+                    JsonParser.parseString(get(response.getKey()).body()),
+                    differences);
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + path))
+                        .timeout(PATIENCE)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Accepts new fields. */
+    private static void compare(String place, JsonElement expected, JsonElement actual, List<String> differences) {
+        if (expected instanceof JsonObject object && actual instanceof JsonObject present) {
+            object.entrySet().forEach(field -> {
+                if (present.has(field.getKey())) {
+                    compare(place + "." + field.getKey(), field.getValue(), present.get(field.getKey()), differences);
+                } else {
+                    differences.add(place + "." + field.getKey() + " is missing");
+                }
+            });
+        } else if (expected instanceof JsonArray array
+                && actual instanceof JsonArray present
+                && array.size() == present.size()) {
+            for (int i = 0; i < array.size(); i++) {
+                compare(place + "[" + i + "]", array.get(i), present.get(i), differences);
+            }
+        } else if (!expected.equals(actual)) {
+            differences.add(place + " was " + expected + ", is " + actual);
+        }
+    }
+
+    /** Epochs of the grants that the receiver was notified of. */
+    private static Set<Integer> grants(Receiver receiver) {
+        return receiver.requests().stream()
+                .map(request -> JsonParser.parseString(request.body()).getAsJsonObject())
+                .map(event -> event.getAsJsonObject("change"))
+                .filter(change -> change.get("kind").getAsString().equals("CHANGE_KIND_GRANTED"))
+                .map(change -> change.get("epoch").getAsInt())
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> fields(FileDescriptorSet protos) {
+        Set<String> fields = new TreeSet<>();
+        for (FileDescriptorProto file : protos.getFileList()) {
+            String scope = "." + file.getPackage();
+            file.getMessageTypeList().forEach(message -> addFields(scope, message, fields));
+            file.getEnumTypeList().forEach(type -> addConstants(scope, type, fields));
+            file.getServiceList()
+                    .forEach(service -> service.getMethodList()
+                            .forEach(method -> fields.add(scope + "." + service.getName() + " " + method)));
+        }
+        return fields;
+    }
+
+    private static void addFields(String scope, DescriptorProto message, Set<String> fields) {
+        String name = scope + "." + message.getName();
+        for (FieldDescriptorProto field : message.getFieldList()) {
+            fields.add("%s %d %s %s %s %s"
+                    .formatted(
+                            name,
+                            field.getNumber(),
+                            field.getName(),
+                            field.getLabel(),
+                            field.getType(),
+                            field.getTypeName()));
+        }
+        message.getNestedTypeList().forEach(nested -> addFields(name, nested, fields));
+        message.getEnumTypeList().forEach(type -> addConstants(name, type, fields));
+    }
+
+    private static void addConstants(String scope, EnumDescriptorProto type, Set<String> fields) {
+        type.getValueList()
+                .forEach(value ->
+                        fields.add(scope + "." + type.getName() + " " + value.getNumber() + " " + value.getName()));
+    }
+
+    private static JsonObject json(String name) throws IOException {
+        return JsonParser.parseString(text(name)).getAsJsonObject();
+    }
+
+    private static List<String> lines(String name) throws IOException {
+        return text(name).lines().toList();
+    }
+
+    private static String text(String name) throws IOException {
+        try (InputStream file = fixture(name)) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static InputStream fixture(String name) {
+        return Objects.requireNonNull(FirstFormatIT.class.getResourceAsStream(FIXTURES + name), name);
+    }
+}

@@ -1,0 +1,171 @@
+package dev.coordinator.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.system.harness.ThreeNodes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Long polls and watches over HTTP while the leader is killed. */
+final class HttpFailoverIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    static Path folder;
+
+    private static ThreeNodes nodes;
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private String pool = "";
+
+    @BeforeAll
+    static void start() throws Exception {
+        nodes = ThreeNodes.start(folder);
+    }
+
+    /** Each test has a pool of its own. */
+    @BeforeEach
+    void startMissingNodesAndNamePool(TestInfo test) throws Exception {
+        nodes.startMissing();
+        pool = test.getTestMethod().orElseThrow().getName();
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        if (nodes != null) {
+            nodes.stop();
+        }
+    }
+
+    @Test
+    void checkInWaitingAtAFollowerIsNotifiedByTheNextLeader() throws Exception {
+        int leader = nodes.awaitLeader();
+        int follower = another(leader);
+        assertThat(checkIn(follower, "a", "{}")).contains("ROLE_PRIMARY");
+        assertThat(checkIn(follower, "b", "{}")).contains("ROLE_STANDBY");
+        CompletableFuture<HttpResponse<String>> waiting =
+                client.sendAsync(post(follower, "b:checkIn?wait=60s", "{}"), HttpResponse.BodyHandlers.ofString());
+        try (BufferedReader events = watch(follower, "")) {
+            until(events, "event: synced");
+
+            nodes.kill(leader);
+            nodes.awaitLeader();
+            assertThat(waiting).isNotDone();
+            release();
+
+            assertThat(waiting.get(30, TimeUnit.SECONDS).body()).contains("ROLE_STANDBY", "\"leaseValidMs\":\"0\"");
+            assertThat(checkIn(follower, "b", "{}")).contains("ROLE_PRIMARY");
+            until(events, "CHANGE_KIND_GRANTED");
+        }
+    }
+
+    @Test
+    void watchOfTheKilledNodeContinuesAtAnother() throws Exception {
+        int leader = nodes.awaitLeader();
+        int follower = another(leader);
+        checkIn(follower, "a", "{}");
+        CompletableFuture<HttpResponse<String>> waiting =
+                client.sendAsync(post(leader, "b:checkIn?wait=60s", "{}"), HttpResponse.BodyHandlers.ofString());
+        String last;
+        try (BufferedReader events = watch(leader, "")) {
+            last = id(until(events, "event: synced"));
+            nodes.kill(leader);
+        }
+        assertThat(waiting).failsWithin(PATIENCE);
+        nodes.awaitLeader();
+        release();
+
+        try (BufferedReader events = watch(follower, last)) {
+            List<String> seen = until(events, "CHANGE_KIND_VACATED");
+            assertThat(seen).noneMatch(line -> line.equals("event: resync") || line.equals("event: pool"));
+        }
+    }
+
+    /** Releases the lease through any reachable node; a check-in with an unknown outcome may be repeated. */
+    private void release() {
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            int up = IntStream.range(0, 3)
+                    .filter(node -> nodes.process(node).isAlive())
+                    .findFirst()
+                    .orElseThrow();
+            return client.send(post(up, "a:checkIn", "{\"release\": true}"), HttpResponse.BodyHandlers.ofString())
+                            .statusCode()
+                    == 200;
+        });
+    }
+
+    private String checkIn(int node, String instance, String body) {
+        return await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(
+                        () -> client.send(
+                                post(node, instance + ":checkIn", body), HttpResponse.BodyHandlers.ofString()),
+                        response -> response.statusCode() == 200)
+                .body();
+    }
+
+    private HttpRequest post(int node, String what, String body) {
+        return HttpRequest.newBuilder(
+                        URI.create("http://" + nodes.http(node) + "/v1/pools/" + pool + "/instances/" + what))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+    }
+
+    private BufferedReader watch(int node, String last) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create("http://" + nodes.http(node) + "/v1/pools:watch?pool=" + pool));
+        if (!last.isEmpty()) {
+            request.header("Last-Event-ID", last);
+        }
+        return new BufferedReader(new InputStreamReader(
+                client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream())
+                        .body(),
+                StandardCharsets.UTF_8));
+    }
+
+    /** Lines up to the one that contains the text; fails if the stream ends first. */
+    private static List<String> until(BufferedReader events, String wanted) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String line = events.readLine(); line != null; line = events.readLine()) {
+            lines.add(line);
+            if (line.contains(wanted)) {
+                return lines;
+            }
+        }
+        throw new AssertionError("no " + wanted + " in " + lines);
+    }
+
+    private static String id(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith("id: "))
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .substring(4);
+    }
+
+    private static int another(int node) {
+        return (node + 1) % 3;
+    }
+}

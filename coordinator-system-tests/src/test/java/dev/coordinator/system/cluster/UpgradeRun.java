@@ -1,0 +1,142 @@
+package dev.coordinator.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.StandbyReason;
+import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import io.grpc.StatusRuntimeException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrade of a cluster from an earlier release, back, and forward again, one node after the other and under load: no
+ * primary loses its lease. {@code .ci/upgrade} builds the earlier release and runs this test.
+ */
+final class UpgradeRun {
+
+    private static final Path EARLIER = Path.of(System.getProperty("upgrade.from", "missing: -Dupgrade.from"));
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int POOLS = 30;
+
+    @TempDir
+    Path folder;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Queue<String> lost = new ConcurrentLinkedQueue<>();
+    private final AtomicLong answered = new AtomicLong();
+    private ThreeNodes nodes;
+    private volatile boolean ended;
+
+    @BeforeEach
+    void start() throws Exception {
+        nodes = ThreeNodes.ofRelease(EARLIER, folder);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        ended = true;
+        nodes.stop();
+    }
+
+    @Test
+    void noPrimaryLosesItsLease() throws Exception {
+        try (Coordinator client = Coordinator.connect(nodes.endpoints())) {
+            List<Membership> primaries = join(client);
+            List<OptionalLong> epochs =
+                    primaries.stream().map(Membership::fencingToken).toList();
+            Thread load = new Thread(this::checkInConstantly);
+            load.start();
+
+            for (Path release : List.of(ServerProcess.THIS_RELEASE, EARLIER, ServerProcess.THIS_RELEASE)) {
+                long before = answered.get();
+                for (int node = 0; node < 3; node++) {
+                    change(node, release);
+                }
+                System.out.printf("UPGRADE to %s: %d check-ins%n", release, answered.get() - before);
+                assertThat(lost).isEmpty();
+                assertThat(primaries).allMatch(Membership::isPrimary);
+                assertThat(primaries).extracting(Membership::fencingToken).isEqualTo(epochs);
+                assertThat(answered.get()).isGreaterThan(before);
+            }
+            ended = true;
+            load.join();
+        }
+    }
+
+    private void change(int node, Path release) throws Exception {
+        nodes.change(node, release);
+        URI ready = URI.create("http://" + nodes.http(node) + "/readyz");
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> http.send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.discarding())
+                                .statusCode()
+                        == 200);
+        nodes.awaitLeader();
+    }
+
+    /** One primary and one standby in each pool; returns the primaries. */
+    private List<Membership> join(Coordinator client) {
+        List<Membership> primaries = new ArrayList<>();
+        for (int number = 0; number < POOLS; number++) {
+            String pool = "pool-" + number;
+            nodes.settings(pool, 1_000, 12_000);
+            Membership primary = client.join(Member.of(pool, "a"), new PrimaryListener() {
+                @Override
+                public void onPrimary(Epoch epoch) {}
+
+                @Override
+                public void onStandby(StandbyReason reason) {
+                    if (!ended) {
+                        lost.add(pool + ": " + reason);
+                    }
+                }
+            });
+            await().atMost(PATIENCE).until(primary::isPrimary);
+            client.join(Member.of(pool, "b"));
+            primaries.add(primary);
+        }
+        return primaries;
+    }
+
+    private void checkInConstantly() {
+        for (long seq = 1; !ended; seq++) {
+            try {
+                LeaseServiceGrpc.newBlockingStub(nodes.channel((int) (seq % 3)))
+                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .checkIn(CheckInRequest.newBuilder()
+                                .setPool("load-" + seq % 100)
+                                .setInstanceId("a")
+                                .setIncarnation(1)
+                                .setSeq(seq)
+                                .build());
+                answered.incrementAndGet();
+            } catch (StatusRuntimeException restarting) {
+                // The next node responds.
+            }
+        }
+    }
+}

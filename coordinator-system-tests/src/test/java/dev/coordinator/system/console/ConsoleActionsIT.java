@@ -1,0 +1,242 @@
+package dev.coordinator.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.system.harness.DevNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operations in the web console, and its state when the node is unreachable. */
+final class ConsoleActionsIT {
+
+    /** Replaces {@code fetch} in the page: requires one known token, like a node with access control. */
+    private static final String WANTS_A_TOKEN = """
+            const real = window.fetch;
+            window.fetch = (url, request) => {
+              window.asked = (window.asked || []).concat(String(url));
+              if (request.headers.Authorization === 'Bearer right') {
+                const { Authorization, ...others } = request.headers;
+                return real(url, { ...request, headers: others });
+              }
+              const body = JSON.stringify({ code: 16, message: 'this token is not known here', details: [] });
+              return Promise.resolve(new Response(body, { status: 401 }));
+            };
+            """;
+
+    @TempDir
+    static Path browserFolder;
+
+    private static Browser browser;
+
+    @TempDir
+    Path folder;
+
+    private DevNode node;
+
+    @BeforeAll
+    static void openBrowser() throws Exception {
+        browser = Browser.open(browserFolder);
+    }
+
+    @AfterAll
+    static void closeBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        node = DevNode.start(folder);
+        await().atMost(Browser.PATIENCE).until(node::isReady);
+        checkIn("a", "{}");
+        checkIn("b", "{}");
+        checkIn("c", "{\"electable\": false, \"unelectableReason\": \"disk full\"}");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        browser.go("about:blank");
+        browser.log(); // Otherwise the next test would see it.
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @Test
+    void switchoverIsRequestedAndFollowedUntilItIsDone() throws Exception {
+        open("/#/pools/demo");
+
+        browser.click("[data-action=switchOver]");
+        browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
+        assertThat(browser.text("#effect")).contains("If a didn't stop within 1m, it would stay primary.");
+        browser.click("dialog option[value=b]");
+        browser.click("dialog button.primary"); // Not without a comment.
+        assertThat(browser.holds("document.querySelector('dialog input[name=reason]:invalid')"))
+                .isTrue();
+        browser.type("dialog input[name=reason]", "new kernel");
+        browser.type("dialog input[name=author]", "alice");
+        browser.click("dialog button.primary");
+
+        browser.awaitText(".notice", "a is asked to stop; then b takes over.");
+        browser.awaitText(".state", "draining");
+        checkIn("a", "{\"release\": true}");
+        checkIn("b", "{}");
+        browser.awaitText(".notice", "b is primary, epoch 2, after a: switchover");
+        browser.awaitText(".changes", "by alice by the console from 127.0.0.1: new kernel");
+        browser.awaitText(".lease", "b is primary");
+        assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void unelectableInstancesCannotBeSelected() throws Exception {
+        open("/#/pools/demo");
+
+        browser.click("[data-action=switchOver]");
+
+        browser.awaitText("dialog select", "c, which reports that it must not be primary");
+        assertThat(browser.holds("document.querySelector('dialog option[value=c]').disabled"))
+                .isTrue();
+    }
+
+    /** A button that is replaced while it is pressed would lose the click. */
+    @Test
+    void buttonIsKeptWhileThePoolIsReloaded() throws Exception {
+        open("/#/pools/demo");
+        browser.awaitThat("document.querySelector('[data-action=switchOver]')");
+        browser.run(
+                "window.kept = [...document.querySelectorAll('[data-action]')]; performance.clearResourceTimings()");
+
+        browser.awaitThat(
+                "performance.getEntriesByType('resource').filter((each) => each.name.includes(':explain')).length"
+                        + " > 2");
+
+        assertThat(browser.holds("kept.length > 3 && kept.every((each) => each.isConnected)"))
+                .isTrue();
+    }
+
+    @Test
+    void pauseLastsForTheSelectedTime() throws Exception {
+        open("/#/pools/demo");
+        browser.click("[data-action=pause]");
+        browser.awaitText("#effect", "a would stay primary");
+        browser.type("dialog input[name=length]", "a while");
+        browser.type("dialog input[name=reason]", "network");
+        browser.click("dialog button.primary");
+        browser.awaitText("dialog .trouble", "“a while” is not a duration");
+        browser.run("document.querySelector('dialog input[name=length]').value = '30m'");
+        browser.click("dialog button.primary");
+
+        browser.awaitText(".notice", "demo is paused for 30m. a stays primary");
+        browser.awaitText(".state", "paused");
+
+        browser.click("[data-action=resume]");
+        browser.type("dialog input[name=reason]", "network works");
+        browser.click("dialog button.primary");
+        browser.awaitText(".notice", "Automatic failover is resumed for demo. a is primary.");
+        browser.awaitText(".state", "held");
+    }
+
+    @Test
+    void cordonOfThePrimaryExplainsItsEffect() throws Exception {
+        open("/#/pools/demo");
+
+        browser.click("[data-action='cordon a']");
+        browser.awaitText("#effect", "It is the primary: it would be asked to stop");
+        assertThat(browser.text("#effect")).contains("Then b would take over.");
+        browser.type("dialog input[name=reason]", "disk swap");
+        browser.click("dialog button.primary");
+
+        browser.awaitText(
+                ".notice",
+                "It is the primary now, so it is asked to stop, and its lease is no longer renewed. Then b takes over.");
+        browser.awaitText(
+                "[data-instance=a]", "cordoned by the console from 127.0.0.1: disk swap; without an end time");
+        browser.click("[data-action='uncordon a']");
+        browser.type("dialog input[name=reason]", "done");
+        browser.click("dialog button.primary");
+        browser.awaitText(".notice", "a is no longer cordoned.");
+    }
+
+    @Test
+    void errorOfTheNodeIsShownUnchanged() throws Exception {
+        open("/#/pools/demo");
+        browser.click("[data-action=switchOver]");
+        browser.awaitText("#effect", "b would take over");
+        browser.type("dialog input[name=reason]", "too late");
+        checkIn("b", "{\"electable\": false}");
+
+        browser.click("dialog button.primary");
+
+        browser.awaitText("dialog .trouble", "no other instance is live, electable and not cordoned");
+    }
+
+    @Test
+    void lastKnownStateStaysVisibleWhenTheNodeIsUnreachable() throws Exception {
+        open("/#/pools");
+        browser.awaitText("#row-0", "demo");
+
+        node.close();
+        browser.awaitText("#stale", "STALE: read");
+        assertThat(browser.text("#stale")).contains("the node does not respond", "Countdowns are stopped.");
+        assertThat(browser.text("#row-0")).contains("demo");
+        browser.awaitText("#announcements", "The data is outdated");
+        String stopped = browser.text("#row-0 .lease");
+        browser.awaitThat("!document.getElementById('stale-text').innerText.includes('less than 1s')");
+        assertThat(browser.text("#row-0 .lease")).isEqualTo(stopped);
+
+        node.startAgain();
+        browser.awaitThat("document.getElementById('stale').hidden");
+        browser.awaitText("#liveness", "Live");
+        checkIn("later", "x", "{}");
+        browser.awaitText(".canvas", "later");
+    }
+
+    @Test
+    void signInSucceedsAndTheTokenIsInNoUrl() throws Exception {
+        String script = browser.devtools(
+                        "Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + Browser.quoted(WANTS_A_TOKEN) + "}")
+                .toString();
+        browser.go(node.url() + "/#/pools");
+        browser.awaitText("#sign-in", "a token");
+
+        browser.click("#sign-in-button");
+        assertThat(browser.holds("document.querySelector('dialog input[name=token]').type === 'password'"))
+                .isTrue();
+        browser.type("dialog input[name=token]", "wrong");
+        browser.click("dialog button.primary");
+        browser.awaitText("dialog .trouble", "this token is not known here");
+        browser.run("document.querySelector('dialog input[name=token]').value = ''");
+        browser.type("dialog input[name=token]", "right");
+        browser.click("dialog button.primary");
+
+        browser.awaitText("#row-0", "demo");
+        browser.awaitText("#liveness", "Live");
+        assertThat(browser.holds("window.asked.some((url) => url.includes('right') || url.includes('wrong'))"))
+                .isFalse();
+        assertThat(browser.holds("JSON.stringify({ ...localStorage }).includes('right')"))
+                .isFalse();
+        browser.click("#account");
+        browser.awaitText("#sign-in", "a token");
+        browser.devtools("Page.removeScriptToEvaluateOnNewDocument", script);
+    }
+
+    private void open(String place) throws Exception {
+        browser.go(node.url() + place);
+        browser.awaitThat("document.getElementById('liveness').textContent === 'Live'");
+    }
+
+    private void checkIn(String instance, String body) throws Exception {
+        checkIn("demo", instance, body);
+    }
+
+    private void checkIn(String pool, String instance, String body) throws Exception {
+        node.send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
+    }
+}

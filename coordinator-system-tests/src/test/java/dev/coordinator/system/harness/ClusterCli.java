@@ -1,0 +1,184 @@
+package dev.coordinator.system.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.coordinator.cli.CliRunner;
+import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Commands of coordctl for a real cluster. They run in this process, which is quicker, unless the test types or waits.
+ */
+public final class ClusterCli {
+
+    private static final String COORDCTL =
+            ClusterFixture.BIN.resolve("coordctl").toString();
+    private static final String SERVER =
+            ClusterFixture.BIN.resolve("coordinator-server").toString();
+
+    /** Exit status and output of a command. */
+    public record Result(int status, String out, String err) {}
+
+    private final ClusterFixture cluster;
+    private final String endpoints;
+
+    public ClusterCli(ClusterFixture cluster, String endpoints) {
+        this.cluster = cluster;
+        this.endpoints = endpoints;
+    }
+
+    public Result run(String... arguments) {
+        return result(runner(), arguments);
+    }
+
+    private CliRunner runner() {
+        return new CliRunner().with("COORDCTL_ENDPOINTS", endpoints).withRoot(Path.of("/"));
+    }
+
+    private static Result result(CliRunner runner, String... arguments) {
+        CliRunner.Result result = runner.run(arguments);
+        return new Result(result.status(), result.out(), result.err());
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    public String runOk(String... arguments) {
+        return outputOf(run(arguments), arguments);
+    }
+
+    /** Runs a command with {@code -o json}, which must succeed. */
+    public JsonObject runJson(String... arguments) {
+        return parseJson(runOk(
+                Stream.concat(Stream.of("-o", "json"), Stream.of(arguments)).toArray(String[]::new)));
+    }
+
+    public static JsonObject parseJson(String text) {
+        return JsonParser.parseString(text).getAsJsonObject();
+    }
+
+    /** Runs a command of coordinator-server that must succeed, and returns its output. */
+    public String runServer(String... arguments) throws IOException, InterruptedException {
+        return outputOf(execute(command(SERVER, arguments)), arguments);
+    }
+
+    /** Runs these lines in bash, which must succeed, and returns their output. */
+    public String runBash(String... lines) throws IOException, InterruptedException {
+        return outputOf(execute("bash", "-c", String.join("\n", lines)), lines);
+    }
+
+    private static String outputOf(Result result, String... command) {
+        assertThat(result.status()).as("%s of %s", result, List.of(command)).isZero();
+        return result.out();
+    }
+
+    /** Exit status of a command, and its lines on a terminal, without colours. */
+    public record TerminalResult(int status, List<String> lines) {
+
+        /** All lines as one, because sentences are wrapped. */
+        public String text() {
+            return String.join(" ", lines).replaceAll("\\s+", " ");
+        }
+    }
+
+    /** Text to type once the terminal has shown another one since the last was typed. */
+    public record Typed(String after, String keys) {}
+
+    /** Runs a command as on a terminal of this width; no line may be wider. */
+    public TerminalResult runOnTerminal(int columns, String... arguments) {
+        Result result = result(runner().withTerminal(columns, true), arguments);
+        return fitting(columns, new Result(result.status(), result.out() + result.err(), ""), arguments);
+    }
+
+    /** Runs a command that continues until Ctrl-C, which is typed once the terminal has shown this text. */
+    public TerminalResult runUntil(String text, int columns, String... arguments)
+            throws IOException, InterruptedException {
+        return runTyping(List.of(new Typed(text, "\u0003")), columns, arguments);
+    }
+
+    public TerminalResult runTyping(List<Typed> turns, int columns, String... arguments)
+            throws IOException, InterruptedException {
+        return fitting(columns, type(turns, columns, arguments), arguments);
+    }
+
+    /** Runs a command that draws on the whole terminal and must succeed, and returns all that the terminal received. */
+    public String runFullScreen(List<Typed> turns, String... arguments) throws IOException, InterruptedException {
+        Result result = type(turns, 100, arguments);
+        assertThat(result.status()).as("%s of %s", result, List.of(arguments)).isZero();
+        return result.out();
+    }
+
+    private static TerminalResult fitting(int columns, Result result, String... command) {
+        List<String> lines = result.out()
+                .replaceAll("\u001b\\[[0-9;]*m", "")
+                .lines()
+                .map(String::stripTrailing)
+                .toList();
+        assertThat(lines)
+                .as("%s at %d columns", List.of(command), columns)
+                .isNotEmpty()
+                .allMatch(line -> TextWidth.of(line) <= columns);
+        return new TerminalResult(result.status(), lines);
+    }
+
+    private Result type(List<Typed> turns, int columns, String... arguments) throws IOException, InterruptedException {
+        Path layout = Files.createTempFile(cluster.file(""), "screen", ".txt");
+        Process process = cluster.started(ClusterFixture.withCleanEnvironment(
+                        Map.of("COORDCTL_ENDPOINTS", endpoints, "TERM", "xterm"), onTerminal(columns, arguments))
+                .redirectErrorStream(true)
+                .redirectOutput(layout.toFile()));
+        try (Writer keys = process.outputWriter()) {
+            int seen = 0;
+            for (Typed turn : turns) {
+                int from = seen;
+                await("'" + turn.after() + "' on the terminal")
+                        .atMost(ClusterFixture.PATIENCE)
+                        .until(() -> Files.readString(layout).indexOf(turn.after(), from) >= 0);
+                seen = Files.readString(layout).length();
+                keys.write(turn.keys());
+                keys.flush();
+            }
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        }
+        return new Result(process.exitValue(), Files.readString(layout), "");
+    }
+
+    private static String[] onTerminal(int columns, String... arguments) {
+        String quoted = Stream.of(command(COORDCTL, arguments))
+                .map(word -> "'" + word + "'")
+                .collect(Collectors.joining(" "));
+        return new String[] {
+            InstalledTools.require("script").toString(),
+            "-qec",
+            "stty rows 40 cols " + columns + "; exec " + quoted,
+            "/dev/null"
+        };
+    }
+
+    private static String[] command(String program, String... arguments) {
+        return Stream.concat(Stream.of(program), Stream.of(arguments)).toArray(String[]::new);
+    }
+
+    private Result execute(String... command) throws IOException, InterruptedException {
+        Path out = Files.createTempFile(cluster.file(""), "out", ".txt");
+        Path err = Files.createTempFile(cluster.file(""), "err", ".txt");
+        Process process = cluster.started(
+                ClusterFixture.withCleanEnvironment(Map.of("COORDCTL_ENDPOINTS", endpoints, "TZ", "UTC"), command)
+                        .redirectOutput(out.toFile())
+                        .redirectError(err.toFile()));
+        if (!process.waitFor(60, TimeUnit.SECONDS)) {
+            process.destroyForcibly().waitFor();
+        }
+        return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+    }
+}

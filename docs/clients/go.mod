@@ -1,7 +1,0 @@
-module member
-
-go 1.19
-
-require coordinator v0.1.0
-
-replace coordinator => ../../clients/go
