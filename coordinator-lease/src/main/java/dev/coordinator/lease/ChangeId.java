@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /**
  * Id of a change, the same on every node. Webhook events and the cursors of watches contain it.
  *

@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /**
  * Instance id that two incarnations use at the same time: the replaced one continued to check in.
  *

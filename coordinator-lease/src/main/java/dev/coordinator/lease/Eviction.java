@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /**
  * Order of an operator that ended an incarnation of an instance.
  *

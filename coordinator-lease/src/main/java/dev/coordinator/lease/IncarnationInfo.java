@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /** Incarnation of an instance, and the address that it reported. */
 public record IncarnationInfo(IncarnationId incarnation, String address) {
 

@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /** Liveness of an instance. The order is part of the log format: append only. */
 public enum Liveness {
     /** Has checked in within the lease TTL. */

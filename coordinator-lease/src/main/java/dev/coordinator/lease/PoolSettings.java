@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /**
  * Effective settings of a pool, including defaults. All times in milliseconds.
  *

@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-
 /**
  * Pause of a pool, in which there are no automatic moves, or cordon of an instance, which must not be primary.
  *

@@ -1,6 +1,5 @@
 package dev.coordinator.gateway.http;
 
-
 /** Thrown when a request is rejected before a service has received it. The request had no effect. */
 final class RequestRejectedException extends Exception {
 

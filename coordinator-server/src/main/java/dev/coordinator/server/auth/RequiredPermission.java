@@ -1,6 +1,5 @@
 package dev.coordinator.server.auth;
 
-
 /**
  * Permission that a call, or one message of a stream, requires.
  *

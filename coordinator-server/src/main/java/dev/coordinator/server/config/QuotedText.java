@@ -1,6 +1,5 @@
 package dev.coordinator.server.config;
 
-
 /** Quotes a value for a message: on one line, and truncated if it is long. */
 public final class QuotedText {
 

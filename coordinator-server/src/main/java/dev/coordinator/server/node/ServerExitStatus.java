@@ -1,6 +1,5 @@
 package dev.coordinator.server.node;
 
-
 /** Exit statuses of {@code coordinator-server}; documented in docs/operate/troubleshoot.md. */
 public final class ServerExitStatus {
 

@@ -1,6 +1,5 @@
 package dev.coordinator.server.replication;
 
-
 /**
  * Stops the node after an error that it must not survive: it cannot write its log, decode an entry or hold an
  * invariant. The node sends no further response.

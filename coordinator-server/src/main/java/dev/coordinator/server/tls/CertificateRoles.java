@@ -1,6 +1,5 @@
 package dev.coordinator.server.tls;
 
-
 /** Roles that a certificate can grant, as URIs in its subject alternative names. */
 public final class CertificateRoles {
 
