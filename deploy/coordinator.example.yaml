@@ -90,6 +90,11 @@ dns:
   # Must be the same on every node.
 #  zone: coordinator.internal
 
+pools:
+  # Pools that should always have a primary, such as [orders, "billing/*"]. Doctor and the alerts report them also when
+  # all their instances have left, or when no such pool exists. Must be the same on every node.
+#  required: none
+
 # Metrics at /metrics of the HTTP port: docs/reference/metrics.md.
 metrics:
   # Number of pools, in order of their names, that have their own time series.

@@ -412,6 +412,42 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorPoolsWithoutPrimary"}', value: 1}
 
+  # Finished jobs leave idle pools, which are vacant: no alert until a pool that isn't idle has no primary.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_pools{job="coordinator", instance="n1", state="vacant"}'
+        values: '3000x40 3001x40'
+      - series: 'coordinator_pools_without_primary{job="coordinator", instance="n1"}'
+        values: '0x40 1x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorPoolsWithoutPrimary"}', value: 1}
+
+  # A required pool becomes idle and stays so; another one is without a primary only during a deployment.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_pools_without_primary{job="coordinator", instance="n1"}'
+        values: '0x80'
+      - series: 'coordinator_required_pools_without_primary{job="coordinator", instance="n1", pattern="orders"}'
+        values: '0x20 1x60'
+      - series: 'coordinator_required_pools_without_primary{job="coordinator", instance="n2", pattern="orders"}'
+        values: '0x20 1x60'
+      - series: 'coordinator_required_pools_without_primary{job="coordinator", instance="n1", pattern="billing/*"}'
+        values: '0x20 1x8 0x52'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorRequiredPoolWithoutPrimary"}', value: 1}
+
   # A pool without a standby.
   - interval: 15s
     input_series:

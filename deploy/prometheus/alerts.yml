@@ -88,14 +88,27 @@ groups:
   - name: coordinator-pools
     rules:
       - alert: CoordinatorPoolsWithoutPrimary
-        expr: max by (job) (sum by (job, instance) (coordinator_pools{state=~"vacant|designated"})) > 0
+        # The second metric stands in for nodes of releases that don't have the first.
+        expr: >-
+          max by (job) (coordinator_pools_without_primary
+          or on (job, instance) sum by (job, instance) (coordinator_pools{state=~"vacant|designated"})) > 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} pools without a primary"
           description: >-
             coordctl pools lists them, coordctl explain POOL says why no instance is primary: none is live, or all are unelectable
-            or cordoned, or the pool is paused.
+            or cordoned, or the pool is paused. Idle pools, which all instances have left in order, don't count.
+
+      - alert: CoordinatorRequiredPoolWithoutPrimary
+        expr: max by (job, pattern) (coordinator_required_pools_without_primary) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }}: the required pool {{ $labels.pattern }} has no primary"
+          description: >-
+            A pool in pools.required has no primary, or doesn't exist; coordctl doctor says which. Start its instances. If the
+            service has ended for good, change pools.required on every node.
 
       - alert: CoordinatorPoolsWithoutSuccessor
         expr: max by (job) (coordinator_pools_without_successor) > 0

@@ -54,16 +54,16 @@ class StatusTest {
         golden.check(0, cli.run("status", "--endpoints", endpoints));
     }
 
-    /** It may be a node that is missing from an outdated roster of the others. */
+    /** Such as the addresses of former nodes in an old profile. */
     @Test
-    void anAdditionalUnreachableEndpointCountsAsAVoter() {
+    void anAdditionalUnreachableEndpointIsNoVoter() {
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER, 7, "n2"));
         answer(two, status("n2", NodeRole.NODE_ROLE_LEADER, 7, "n2"));
         // The table is sorted by address, and so is the golden file.
         String unreachable =
                 Stream.of(FakeNode.nowhere(), FakeNode.nowhere()).sorted().collect(Collectors.joining(","));
 
-        golden.check(4, cli.run("status", "--endpoints", one.address() + "," + unreachable));
+        golden.check(0, cli.run("status", "--endpoints", one.address() + "," + unreachable));
     }
 
     @Test
@@ -98,7 +98,24 @@ class StatusTest {
     void anEndpointThatNoNodeListsIsShown() {
         answer(one, single());
 
-        golden.check(4, cli.run("status", "--endpoints", one.address() + "," + dead));
+        golden.check(0, cli.run("status", "--endpoints", one.address() + "," + dead));
+    }
+
+    /** A node that waits to be added lists only itself. */
+    @Test
+    void endpointsAreNotCalledUnknownWithoutAListOfTheCluster() {
+        answer(
+                one,
+                single().toBuilder()
+                        .setRole(NodeRole.NODE_ROLE_FOLLOWER)
+                        .setLeaderId("")
+                        .setWaitingToBeAdded(true)
+                        .build());
+
+        Result result = cli.run("status", "--endpoints", one.address() + "," + dead);
+
+        assertThat(result.status()).isEqualTo(4);
+        assertThat(result.out()).contains("unreachable").doesNotContain("unknown");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,6 +205,14 @@ public final class LeaseStateMachine {
             views.add(PoolView.of(pool, time));
         }
         return views;
+    }
+
+    /** Whether a pool exists whose name begins with {@code prefix} and passes the filter. */
+    public boolean hasPool(String prefix, Predicate<String> filter) {
+        return pools.from(prefix, Optional.empty()).values().stream()
+                .map(pool -> pool.name().value())
+                .takeWhile(name -> name.startsWith(prefix))
+                .anyMatch(filter);
     }
 
     public Optional<InstanceView> instance(PoolName name, InstanceId id) {

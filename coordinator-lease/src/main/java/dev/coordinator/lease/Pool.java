@@ -413,6 +413,20 @@ final class Pool {
     }
 
     /**
+     * Whether no instance wants the lease: all have left in order, and none was lost or evicted. Once they are
+     * forgotten, the end of the last lease decides. For reports only: no lease rule depends on it.
+     */
+    boolean isIdle() {
+        if (instances().isEmpty()) {
+            return leaseState() instanceof LeaseState.Vacant vacant
+                    && (vacant.trigger().cause() == Change.ChangeCause.LEFT
+                            || vacant.trigger().cause() == Change.ChangeCause.RELEASED);
+        }
+        return (leaseState() instanceof LeaseState.Vacant || leaseState() instanceof LeaseState.Bootstrapping)
+                && instances().stream().allMatch(instance -> instance.hasLeft() && !instance.isEvicted());
+    }
+
+    /**
      * Instances of one pool, in order of id.
      *
      * <p>Stored in an array without spare capacity to save memory: there may be hundreds of thousands of pools, most have

@@ -23,6 +23,7 @@ import java.util.SortedMap;
  * @param maxInstanceLosses number of losses of the instance that was lost most often
  * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE}
  * @param dualClaims the latest dual claims, oldest first
+ * @param idle whether all instances have left in order, so that none wants the lease
  */
 public record PoolView(
         PoolName name,
@@ -43,7 +44,8 @@ public record PoolView(
         List<InstanceId> nextInLine,
         List<InstanceView> notableInstances,
         List<DualClaim> dualClaims,
-        Optional<Change> lastChange) {
+        Optional<Change> lastChange,
+        boolean idle) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -84,7 +86,8 @@ public record PoolView(
                 new Ranking(pool, now).nextInLine(),
                 notable,
                 pool.dualClaims(),
-                pool.lastLeaseChange());
+                pool.lastLeaseChange(),
+                pool.isIdle());
     }
 
     private static long grantsNothingFor(Pool pool, ClusterTime now) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Number of pools and instances by state, added up page by page. Not thread-safe. */
 public final class StateStatistics {
@@ -50,9 +51,18 @@ public final class StateStatistics {
     private final int max;
     private int all;
     private int withoutSuccessor;
+    private int idle;
+    private int withoutPrimary;
+    private final BiConsumer<PoolName, Boolean> observer;
 
     /** Also keeps separate figures of the first {@code max} pools. */
     public StateStatistics(int max) {
+        this(max, (pool, hasPrimary) -> {});
+    }
+
+    /** @param observer receives the name of each pool that is added, and whether it has a primary */
+    public StateStatistics(int max, BiConsumer<PoolName, Boolean> observer) {
+        this.observer = observer;
         this.max = max;
         for (PoolState state : PoolState.values()) {
             pools.put(state, 0);
@@ -81,6 +91,16 @@ public final class StateStatistics {
         return withoutSuccessor;
     }
 
+    /** Number of pools that all instances have left in order. */
+    public int idlePools() {
+        return idle;
+    }
+
+    /** Number of pools that are vacant or wait for their designated instance, and are not idle. */
+    public int poolsWithoutPrimary() {
+        return withoutPrimary;
+    }
+
     /** Figures of the first pools, in the order in which they were added. */
     public List<PoolStatistics> firstPools() {
         return Collections.unmodifiableList(first);
@@ -91,7 +111,14 @@ public final class StateStatistics {
     }
 
     void add(Pool pool) {
-        pools.merge(state(pool.leaseState()), 1, Integer::sum);
+        PoolState state = state(pool.leaseState());
+        pools.merge(state, 1, Integer::sum);
+        if (pool.isIdle()) {
+            idle++;
+        } else if (state == PoolState.VACANT || state == PoolState.DESIGNATED) {
+            withoutPrimary++;
+        }
+        observer.accept(pool.name(), pool.held().isPresent());
         paused += pool.pause().isPresent() ? 1 : 0;
         int candidates = 0;
         for (Instance instance : pool.instances()) {

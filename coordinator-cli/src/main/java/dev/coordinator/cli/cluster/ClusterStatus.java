@@ -101,16 +101,19 @@ public final class ClusterStatus {
 
     /**
      * Endpoints that don't respond and that no node lists. They count as further addresses of the listed nodes that
-     * don't respond, as long as there are any; a Unix socket of this machine always does. Each of the rest may be a
-     * node that the list doesn't contain yet.
+     * don't respond, as long as there are any; a Unix socket of this machine always does. The rest is unknown to the
+     * cluster. If no node of the cluster has responded, each of them may be a voter.
      */
-    private static List<NodeView> unlisted(List<FailedAttempt> silent, long silentNodes) {
+    private List<NodeView> unlisted(List<FailedAttempt> silent, long silentNodes) {
+        boolean hasRoster = statuses.values().stream().anyMatch(status -> !status.getWaitingToBeAdded());
         List<NodeView> views = new ArrayList<>();
         long nodes = silentNodes;
         for (FailedAttempt attempt : silent) {
             String address = attempt.endpoint().toString();
             if (attempt.endpoint() instanceof UnixEndpoint || nodes-- > 0) {
                 views.add(NodeView.unreachableAlias(address, attempt.description()));
+            } else if (hasRoster) {
+                views.add(NodeView.unknownEndpoint(address, attempt.description()));
             } else {
                 views.add(NodeView.unreachable("", address, Optional.empty(), attempt.description()));
             }

@@ -54,6 +54,10 @@ public final class ClusterWarnings {
 
     private void node(NodeView node, long nowMillis, Duration statusAge) {
         String name = node.name();
+        if (node.isUnknownEndpoint()) {
+            warning(name + " is not the address of a node, and does not respond: " + node.error());
+            return;
+        }
         if (node.status().isEmpty()) {
             warning(name + " does not respond: " + node.error());
             return;

@@ -44,11 +44,17 @@ public final class NodeTable {
 
     /** The node's problem, or why it is unreachable. */
     public static Cell problem(NodeView node) {
+        if (node.isUnknownEndpoint()) {
+            return new Cell("no node has this address; " + node.error(), Style.WARNING);
+        }
         return new Cell(
                 node.status().map(status -> problem(node, status.getRole())).orElse(node.error()), Style.BAD);
     }
 
     public static Cell role(NodeView node) {
+        if (node.isUnknownEndpoint()) {
+            return new Cell("unknown", Style.WARNING);
+        }
         return node.status().map(status -> role(node, status)).orElse(new Cell("unreachable", Style.BAD));
     }
 

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * @param status empty if the node didn't respond
  * @param listed the node's entry in the newest list of nodes; empty if it is not in that list
  * @param error why the node didn't respond; empty if it did
- * @param isAlias whether this is probably only another address of a listed node
  */
 public record NodeView(
         String nodeId,
@@ -24,7 +23,17 @@ public record NodeView(
         Optional<StatusResponse> status,
         Optional<Node> listed,
         String error,
-        boolean isAlias) {
+        AddressKind kind) {
+
+    /** What is behind an address. */
+    public enum AddressKind {
+        /** A node, as far as is known. */
+        NODE,
+        /** Probably only another address of a listed node. */
+        ALIAS,
+        /** Nothing that the cluster knows, such as the address of a former node. */
+        UNKNOWN_ENDPOINT
+    }
 
     /** Nodes with problems, then the leader, then the others by id. */
     static final Comparator<NodeView> PROBLEMS_FIRST = Comparator.comparingInt(NodeView::rank)
@@ -45,15 +54,20 @@ public record NodeView(
 
     /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
     static NodeView unreachableAlias(String apiAddress, String error) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, true);
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.ALIAS);
+    }
+
+    /** An endpoint that doesn't respond and belongs to no listed node. */
+    public static NodeView unknownEndpoint(String apiAddress, String error) {
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.UNKNOWN_ENDPOINT);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {
-        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", false);
+        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", AddressKind.NODE);
     }
 
     public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, String error) {
-        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, false);
+        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, AddressKind.NODE);
     }
 
     /** Whether the node responded and is not, or no longer, part of the cluster. */
@@ -64,7 +78,7 @@ public record NodeView(
     /** Whether the node counts for the majority: it is a voter, or might be one. */
     public boolean countsForQuorum() {
         return !isOutsideCluster()
-                && !isAlias
+                && kind == AddressKind.NODE
                 && listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_JOINING)
                         .isEmpty();
     }
@@ -81,6 +95,10 @@ public record NodeView(
                 .flatMap(own -> own.getFindingsList().stream()
                         .filter(finding -> own.getRole() == NodeRole.NODE_ROLE_LEADER
                                 || finding.getNodeId().equals(nodeId)));
+    }
+
+    public boolean isUnknownEndpoint() {
+        return kind == AddressKind.UNKNOWN_ENDPOINT;
     }
 
     public boolean isDraining() {

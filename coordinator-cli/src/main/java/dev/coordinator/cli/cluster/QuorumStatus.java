@@ -52,7 +52,7 @@ public record QuorumStatus(
                 count(nodes, node -> node.status().isPresent()),
                 count(nodes, NodeView::isOutsideCluster),
                 count(nodes, NodeView::countsForQuorum),
-                count(nodes, node -> !node.isAlias()),
+                count(nodes, node -> node.kind() == NodeView.AddressKind.NODE),
                 nodes.stream()
                         .flatMap(node -> node.status().stream())
                         .map(StatusResponse::getClusterId)

@@ -34,16 +34,21 @@ final class NodeChecks {
                     "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
             return Stream.concat(Stream.of(nothing), silent.stream().map(NodeChecks::unreachable));
         }
-        if (silent.isEmpty()) {
-            return Stream.of(Finding.ok(
-                    Finding.CLUSTER,
-                    "all nodes respond: "
-                            + Formats.count(data.respondingMembers().count(), "node")));
+        Stream<Finding> unreachable = silent.stream().map(NodeChecks::unreachable);
+        if (silent.stream().allMatch(NodeView::isUnknownEndpoint)) {
+            String nodes = Formats.count(data.respondingMembers().count(), "node");
+            return Stream.concat(unreachable, Stream.of(Finding.ok(Finding.CLUSTER, "all nodes respond: " + nodes)));
         }
-        return silent.stream().map(NodeChecks::unreachable);
+        return unreachable;
     }
 
     private static Finding unreachable(NodeView node) {
+        if (node.isUnknownEndpoint()) {
+            return Finding.warning(
+                    node.name(),
+                    "is not the address of a node, and does not respond: " + node.error(),
+                    "if it belonged to a former node, remove it from the endpoints of coordctl and of the clients");
+        }
         String what =
                 "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
         return Finding.problem(node.name(), what, remedy(node.error()));
@@ -143,17 +148,25 @@ final class NodeChecks {
                 .findFirst();
     }
 
+    /** Advises a recovery only if the voters that respond with their data are too few for a quorum. */
     private static String quorumRemedy(InspectionData data) {
-        String silent = data.later().stream()
+        List<NodeView> voters =
+                data.later().stream().filter(NodeView::countsForQuorum).toList();
+        String silent = voters.stream()
                 .filter(node -> node.status().isEmpty())
                 .map(NodeView::name)
                 .collect(Collectors.joining(", "));
-        return silent.isEmpty()
-                ? "check that the nodes reach each other's raft addresses; on each run: journalctl -u"
-                        + " coordinator-server -n 100"
-                : "check the connection from here, or start " + silent
-                        + "; if a majority is permanently lost, run on each remaining node:"
-                        + " coordinator-server recover --config FILE --look";
+        long intact = voters.stream()
+                .filter(node -> node.status().isPresent() && !node.hasLostData())
+                .count();
+        if (silent.isEmpty() || intact > voters.size() / 2) {
+            return (silent.isEmpty() ? "" : "start " + silent + ", and ")
+                    + "check that the nodes reach each other's raft addresses; on each run: journalctl -u"
+                    + " coordinator-server -n 100";
+        }
+        return "check the connection from here, or start " + silent
+                + "; if a majority is permanently lost, run on each remaining node:"
+                + " coordinator-server recover --config FILE --look";
     }
 
     static Stream<Finding> leaderAgreement(InspectionData data) {

@@ -28,6 +28,9 @@ public final class PoolText {
 
     private static final String RANKING_INDENT = " ".repeat("2026-03-01T12:00:00  ".length());
 
+    /** As the API defines it for {@code Finding.rank}. */
+    private static final int RANK_WITHOUT_FINDINGS = 100;
+
     private PoolText() {}
 
     /** What the node found: "no successor; paused". Without findings the state: "held". */
@@ -43,7 +46,8 @@ public final class PoolText {
 
     /** The lower, the more urgent; for sorting. Nodes of older releases report no findings, only the state. */
     public static int rank(Pool pool) {
-        int rankOfState = pool.getState() == PoolState.POOL_STATE_HELD ? Integer.MAX_VALUE : Integer.MAX_VALUE - 1;
+        int rankOfState =
+                pool.getState() == PoolState.POOL_STATE_HELD ? RANK_WITHOUT_FINDINGS : RANK_WITHOUT_FINDINGS - 1;
         return listed(pool).findFirst().map(Finding::getRank).orElse(rankOfState);
     }
 
@@ -86,8 +90,11 @@ public final class PoolText {
 
     /** The number of instances that could take over. */
     public static Cell successors(Pool pool) {
+        boolean isIdle = pool.getFindingsList().stream()
+                .anyMatch(finding -> finding.getCheck().equals("idle"));
         return new Cell(
-                Integer.toString(pool.getSuccessors()), pool.getSuccessors() == 0 ? Style.WARNING : Style.PLAIN);
+                Integer.toString(pool.getSuccessors()),
+                pool.getSuccessors() == 0 && !isIdle ? Style.WARNING : Style.PLAIN);
     }
 
     /** "app-3 (incarnation 7 at 10.0.0.3) claimed epoch 99 while app-1 was primary, 2026-03-01T12:00:00". */

@@ -16,6 +16,7 @@ import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +52,28 @@ class DoctorChecksTest {
         later = nodes(status("n1"), status("n2"), silent("n3", "connection refused"));
 
         assertFindings("problem quorum cluster", "problem reachability n3", "warning steadiness n3");
+    }
+
+    @Test
+    void endpointsOfFormerNodesAreOnlyWarnings() {
+        later = nodes(status("n1"), status("n2"), status("n3"), former(4), former(5), former(6));
+
+        assertFindings("warning reachability n4:7400", "warning reachability n5:7400", "warning reachability n6:7400");
+    }
+
+    @Test
+    void recoveryIsNotAdvisedWhileAMajorityResponds() {
+        StatusResponse.Builder candidate =
+                status("n1").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
+        later = nodes(candidate, status("n2").setLeaderId(""), silent("n3", "connection refused"), former(4));
+
+        assertThat(report().entries().get(0).finding().remedy())
+                .startsWith("start n3, and check that the nodes reach each other")
+                .doesNotContain("recover");
+    }
+
+    private static NodeView former(int number) {
+        return NodeView.unknownEndpoint("n" + number + ":7400", "connection refused");
     }
 
     @Test

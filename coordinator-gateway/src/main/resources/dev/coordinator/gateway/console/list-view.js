@@ -294,7 +294,8 @@ export class ListView {
     setText(lease, pool.primary ? countdown(pool.leaseRemainingMs) : '–');
     setText(live, `${pool.live} of ${pool.instances}`);
     setText(successors, pool.successors);
-    setAttribute(successors, 'class', `cell successors ${pool.successors === 0 ? 'doubtful' : ''}`);
+    const isIdle = found.some((finding) => finding.check === 'idle');
+    setAttribute(successors, 'class', `cell successors ${pool.successors === 0 && !isIdle ? 'doubtful' : ''}`);
     setText(change, this.#changedAgo(pool));
   }
 

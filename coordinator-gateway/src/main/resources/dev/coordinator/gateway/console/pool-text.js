@@ -3,6 +3,9 @@
 import { exact, rough, roughAtMost } from './durations.js';
 import { count, labels, localTime, stateLabel } from './format.js';
 
+/** As the API defines it for `Finding.rank`. */
+const RANK_WITHOUT_FINDINGS = 100;
+
 /** Text of a pause or cordon: "by alice@laptop from 10.0.0.5: disk swap; for another 40m". */
 export function suspension(value) {
   const comment = value.comment ? `: ${value.comment}` : '';
@@ -14,7 +17,7 @@ export function suspension(value) {
 /** Findings for lists, the most urgent first; without any the state: "held". */
 export function summary(pool) {
   const found = pool.findings.filter((finding) => finding.title);
-  return found.length > 0 ? found : [{ title: stateLabel(pool.state), severity: 'SEVERITY_GOOD', rank: Infinity }];
+  return found.length > 0 ? found : [{ title: stateLabel(pool.state), severity: 'SEVERITY_GOOD', rank: RANK_WITHOUT_FINDINGS }];
 }
 
 /** "incarnation 7 at 10.0.0.3:80". */

@@ -20,6 +20,7 @@ import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -128,7 +129,11 @@ public final class ApiServer {
         List<ServerServiceDefinition> own = List.of(
                 authInterceptor.guardIfAccessControlled(leases),
                 authInterceptor.guard(new PoolEndpoint(
-                        queries, commands, new WatchManager(changes.hub(), queries, meter), executors)),
+                        queries,
+                        commands,
+                        new WatchManager(changes.hub(), queries, meter, settings.requiredPools()),
+                        executors,
+                        settings.requiredPools())),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
                 authInterceptor.guard(new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors)),
                 authInterceptor.guard(new ClusterOperationEndpoint(
@@ -342,6 +347,7 @@ public final class ApiServer {
             ApiLimits limits,
             Optional<GatewaySettings> http,
             boolean createPools,
+            RequiredPools requiredPools,
             String clusterId,
             NodeId self,
             String version,

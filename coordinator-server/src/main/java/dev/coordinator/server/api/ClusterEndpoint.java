@@ -8,6 +8,7 @@ import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
+import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -58,21 +59,31 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
         this.executors = executors;
     }
 
-    private record Counts(int pools, int instances, long checkIns, ClusterTime time, int rules) {
-        static Counts of(LeaseStateMachine machine) {
+    /** @param missing patterns of required pools that no pool matches */
+    private record Counts(
+            int pools, int instances, long checkIns, ClusterTime time, int rules, List<PoolPattern> missing) {
+        static Counts of(LeaseStateMachine machine, List<PoolPattern> required) {
             return new Counts(
                     machine.pools(),
                     machine.instances(),
                     machine.checkIns(),
                     machine.time(),
-                    machine.rules().number());
+                    machine.rules().number(),
+                    required.stream()
+                            .filter(pattern -> !machine.hasPool(pattern.prefix(), pattern::matches))
+                            .toList());
         }
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         Responder<StatusResponse> responder = Responder.to(observer, executors);
-        state.stateReader().readStale(Counts::of, new StateReader.ReadCallback<>() {
+        Caller caller = Caller.current();
+        boolean leads = state.status().get().role() == LogStatus.RaftRole.LEADER;
+        List<PoolPattern> required = settings.requiredPools().patterns().stream()
+                .filter(pattern -> leads && caller.mayRead(pattern.text()))
+                .toList();
+        state.stateReader().readStale(machine -> Counts.of(machine, required), new StateReader.ReadCallback<>() {
             @Override
             public void succeeded(long logIndex, Counts counts) {
                 responder.send(() -> response(counts));
@@ -80,7 +91,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
 
             @Override
             public void failed(CommandFailure commandFailure) {
-                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0)));
+                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0, List.of())));
             }
         });
     }
@@ -146,6 +157,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
         security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
         response.addAllNodes(ClusterProtoMapper.toProto(nodes))
                 .setRosterVersion(nodes.rosterHolder().version());
+        counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
         return response.addAllFindings(NodeFindings.of(response)).build();
     }
 

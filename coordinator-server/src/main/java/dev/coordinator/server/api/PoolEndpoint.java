@@ -11,6 +11,7 @@ import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.ResultPage.PageRequest;
 import dev.coordinator.server.api.WatchManager.WatchParameters;
 import dev.coordinator.server.api.text.PoolFindings;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -43,8 +44,15 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     private final CommandDispatcher commands;
     private final WatchManager watches;
     private final CallExecutors executors;
+    private final RequiredPools required;
 
-    PoolEndpoint(QueryExecutor queries, CommandDispatcher commands, WatchManager watches, CallExecutors executors) {
+    PoolEndpoint(
+            QueryExecutor queries,
+            CommandDispatcher commands,
+            WatchManager watches,
+            CallExecutors executors,
+            RequiredPools required) {
+        this.required = required;
         this.queries = queries;
         this.commands = commands;
         this.watches = watches;
@@ -68,7 +76,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                 machine -> machine.view(name),
                                 responder,
                                 (logIndex, view) -> GetPoolResponse.newBuilder()
-                                        .setPool(PoolProtoMapper.pool(view))
+                                        .setPool(PoolProtoMapper.pool(view, required))
                                         .setLogIndex(logIndex)
                                         .build()));
     }
@@ -93,7 +101,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                             views,
                                             page.size(),
                                             view -> caller.mayRead(view.name().value()),
-                                            PoolProtoMapper::pool,
+                                            view -> PoolProtoMapper.pool(view, required),
                                             view -> view.name().value());
                                     return ListPoolsResponse.newBuilder()
                                             .addAllPools(cut.messages())
@@ -197,7 +205,8 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                         logIndex,
                                         LeaseStateMachine.from(pool)
                                                 .explain(name)
-                                                .orElseThrow())));
+                                                .orElseThrow(),
+                                        required)));
     }
 
     @Override

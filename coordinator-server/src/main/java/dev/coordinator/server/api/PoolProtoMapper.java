@@ -21,6 +21,10 @@ import dev.coordinator.lease.PoolView.SuspensionView;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.server.api.text.ExplanationText;
 import dev.coordinator.server.api.text.PoolFindings;
+import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.lease.StateSnapshot.DualClaim;
+import dev.coordinator.lease.StateSnapshot.DuplicateId;
+import dev.coordinator.lease.StateSnapshot.Eviction;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.ForetoldChange;
 import dev.coordinator.v1.Instance;
@@ -34,7 +38,7 @@ final class PoolProtoMapper {
 
     private PoolProtoMapper() {}
 
-    static Pool pool(PoolView view) {
+    static Pool pool(PoolView view, RequiredPools required) {
         Pool.Builder pool = Pool.newBuilder()
                 .setName(view.name().value())
                 .setState(EnumProtoMapper.state(view.leaseState()))
@@ -50,7 +54,8 @@ final class PoolProtoMapper {
                 .setCallOffInMs(Math.max(0, view.callOffInMillis()))
                 .setGrantsNothingForMs(Math.max(0, view.grantsNothingForMillis()))
                 .setPaused(view.pause().isPresent())
-                .addAllFindings(PoolFindings.of(view, System.currentTimeMillis()));
+                .addAllFindings(
+                        PoolFindings.of(view, required.contains(view.name().value()), System.currentTimeMillis()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
@@ -125,8 +130,8 @@ final class PoolProtoMapper {
                 .build();
     }
 
-    static ExplainResponse explanation(long logIndex, Explanation explanation) {
-        Pool pool = pool(explanation.pool());
+    static ExplainResponse explanation(long logIndex, Explanation explanation, RequiredPools required) {
+        Pool pool = pool(explanation.pool(), required);
         ExplainResponse.Builder message = ExplainResponse.newBuilder()
                 .setPool(pool)
                 .addAllText(ExplanationText.of(explanation, pool.getFindingsList()))

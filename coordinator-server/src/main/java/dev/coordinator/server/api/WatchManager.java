@@ -9,6 +9,7 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.watch.WatchCursor;
@@ -35,8 +36,10 @@ final class WatchManager {
     private final QueryExecutor queries;
     private final FairQuota quota;
     private final LimitMeter meter;
+    private final RequiredPools required;
 
-    WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter) {
+    WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter, RequiredPools required) {
+        this.required = required;
         this.quota = new FairQuota(hub.maxWatches());
         this.meter = meter;
         this.hub = hub;
@@ -47,11 +50,12 @@ final class WatchManager {
         Caller caller = Caller.current();
         String sender = caller.quotaKey().name();
         boolean hasPlace = quota.tryAcquire(sender);
-        WatchResponseStream stream = new WatchResponseStream(queries, target.filter(), caller, observer, meter, () -> {
-            if (hasPlace) {
-                quota.release(sender);
-            }
-        });
+        WatchResponseStream stream =
+                new WatchResponseStream(queries, required, target.filter(), caller, observer, meter, () -> {
+                    if (hasPlace) {
+                        quota.release(sender);
+                    }
+                });
         stream.start();
         Optional<Watch> watch = hasPlace ? hub.subscribe(target.filter(), target.cursor(), stream) : Optional.empty();
         if (watch.isPresent()) {
@@ -69,6 +73,7 @@ final class WatchManager {
     static final class WatchResponseStream implements Watcher {
 
         private final QueryExecutor queries;
+        private final RequiredPools required;
         private final WatchFilter filter;
         private final Caller caller;
         private final ServerCallStreamObserver<WatchResponse> observer;
@@ -86,6 +91,7 @@ final class WatchManager {
          */
         WatchResponseStream(
                 QueryExecutor queries,
+                RequiredPools required,
                 WatchFilter filter,
                 Caller caller,
                 ServerCallStreamObserver<WatchResponse> observer,
@@ -94,6 +100,7 @@ final class WatchManager {
             this.meter = meter;
             this.onClose = whenOver;
             this.queries = queries;
+            this.required = required;
             this.filter = filter;
             this.caller = caller;
             this.observer = observer;
@@ -167,14 +174,15 @@ final class WatchManager {
             throw new IllegalStateException("unknown case: " + message);
         }
 
-        private static WatchResponse response(WatchCursor cursor, WatchMessage message) {
+        private WatchResponse response(WatchCursor cursor, WatchMessage message) {
             WatchResponse.Builder response = WatchResponse.newBuilder().setCursor(cursor.text());
             if (message instanceof WatchMessage.Changed changed) {
                 return response.setChange(PoolProtoMapper.change(changed.logIndex(), changed.change()))
                         .build();
             }
             if (message instanceof WatchMessage.CurrentState present) {
-                return response.setPool(PoolProtoMapper.pool(present.pool())).build();
+                return response.setPool(PoolProtoMapper.pool(present.pool(), required))
+                        .build();
             }
             if (message instanceof WatchMessage.Synced) {
                 return response.setSynced(Synced.getDefaultInstance()).build();

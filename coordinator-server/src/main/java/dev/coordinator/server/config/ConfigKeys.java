@@ -123,6 +123,11 @@ final class ConfigKeys {
     static final ConfigKey<String> DNS_ZONE = ConfigKey.of("dns.zone", ValueFormats.domain(), "coordinator.internal")
             .declare("Domain that the node answers for. The same on every node.");
 
+    static final ConfigKey<RequiredPools> REQUIRED_POOLS = ConfigKey.of(
+                    "pools.required", ValueFormats.requiredPools(), RequiredPools.NONE)
+            .declare(
+                    "Pools that should always have a primary; `*` matches any characters. They are reported also when idle or missing. The same on every node.");
+
     static final ConfigKey<Integer> METRICS_POOLS = ConfigKey.of("metrics.max_pools", ValueFormats.count(0, 10_000), 0)
             .declare("Pools with their own metrics, the first by name.");
 

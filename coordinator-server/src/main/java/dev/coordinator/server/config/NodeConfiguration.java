@@ -23,6 +23,7 @@ public record NodeConfiguration(
         ApiSettings api,
         HttpSettings http,
         DnsSettings dns,
+        PoolExpectations pools,
         MetricsSettings metrics,
         List<WebhookSettings> webhooks,
         RaftSettings raft,
@@ -166,6 +167,9 @@ public record NodeConfiguration(
      * @param maxPools number of pools, the first by name, with their own series; 0: none
      */
     public record MetricsSettings(int maxPools) {}
+
+    /** What the operator expects of the pools. */
+    public record PoolExpectations(RequiredPools required) {}
 
     /**
      * Settings of the replicated log.

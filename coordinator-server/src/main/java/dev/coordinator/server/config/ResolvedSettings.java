@@ -95,6 +95,7 @@ final class ResolvedSettings {
                         get(ConfigKeys.HTTP_CONSOLE),
                         get(ConfigKeys.HTTP_HOSTS)),
                 new DnsSettings(get(ConfigKeys.DNS_LISTEN), get(ConfigKeys.DNS_ZONE)),
+                new NodeConfiguration.PoolExpectations(get(ConfigKeys.REQUIRED_POOLS)),
                 new MetricsSettings(get(ConfigKeys.METRICS_POOLS)),
                 get(ConfigKeys.WEBHOOKS),
                 raft(),

@@ -111,6 +111,16 @@ final class ValueFormats {
                 HostNameList::write));
     }
 
+    static ValueFormat<RequiredPools> requiredPools() {
+        return new TextOrListFormat<>(new ScalarFormat<>(
+                "at most " + RequiredPools.MAX_PATTERNS
+                        + " pool names, which may contain *, separated by commas, or none",
+                RequiredPools::parse,
+                "up to " + RequiredPools.MAX_PATTERNS + " names or none",
+                any -> true,
+                RequiredPools::text));
+    }
+
     /** Domain name, short enough to leave room for names below it. */
     static ValueFormat<String> domain() {
         String wanted = "a domain name of at most 100 characters";

@@ -7,6 +7,7 @@ import dev.coordinator.server.metrics.MetricFactory.Point;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -19,6 +20,9 @@ public final class StateMetrics {
     private final Gauge instances;
     private final Gauge paused;
     private final Gauge withoutSuccessor;
+    private final Gauge idle;
+    private final Gauge withoutPrimary;
+    private final Gauge requiredWithoutPrimary;
     private final Gauge clusterTime;
     private final PoolMetrics pool;
 
@@ -32,6 +36,13 @@ public final class StateMetrics {
         paused = metrics.settableGauge("coordinator_pools_paused", "Pools whose automatic moves are suspended.");
         withoutSuccessor = metrics.settableGauge(
                 "coordinator_pools_without_successor", "Pools with a primary that no other instance can replace.");
+        idle = metrics.settableGauge("coordinator_pools_idle", "Pools that all their instances have left in order.");
+        withoutPrimary = metrics.settableGauge(
+                "coordinator_pools_without_primary", "Pools that are vacant or designated, and not idle.");
+        requiredWithoutPrimary = metrics.settableGauge(
+                "coordinator_required_pools_without_primary",
+                "Pools without a primary that match that pattern of pools.required; 1 if no pool matches it.",
+                "pattern");
         clusterTime = Gauge.builder()
                 .name("coordinator_cluster_time_seconds")
                 .help("Cluster time, by which leases expire. Advances in real time while any lease is held.")
@@ -64,6 +75,14 @@ public final class StateMetrics {
                         instances.labelValues(CheckInMetrics.label(state)).set(count));
         paused.set(stateStatistics.pausedPools());
         withoutSuccessor.set(stateStatistics.poolsWithoutSuccessor());
+        idle.set(stateStatistics.idlePools());
+        withoutPrimary.set(stateStatistics.poolsWithoutPrimary());
+    }
+
+    /** Sets the numbers of required pools without a primary. */
+    public void updateRequired(Map<String, Integer> byPattern) {
+        byPattern.forEach(
+                (pattern, count) -> requiredWithoutPrimary.labelValues(pattern).set(count));
     }
 
     /** Series for single pools: the first ones by name, up to the configured number, which is 0 by default. */

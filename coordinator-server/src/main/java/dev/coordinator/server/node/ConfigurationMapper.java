@@ -74,6 +74,7 @@ public final class ConfigurationMapper {
                 configuration.api().limits(),
                 http(configuration),
                 configuration.api().createPools(),
+                configuration.pools().required(),
                 configuration.cluster().id(),
                 new NodeId(configuration.node().id()),
                 ServerVersion.current(),

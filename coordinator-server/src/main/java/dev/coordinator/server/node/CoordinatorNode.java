@@ -106,8 +106,10 @@ public final class CoordinatorNode implements AutoCloseable {
             ApiServerConfig apiServerConfig = ConfigurationMapper.apiServerConfig(configuration, tls.api());
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
             ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry.access(), threads.logWriter());
-            NodeMetrics nodeMetrics =
-                    new NodeMetrics(metricsRegistry, configuration.metrics().maxPools());
+            NodeMetrics nodeMetrics = new NodeMetrics(
+                    metricsRegistry,
+                    configuration.metrics().maxPools(),
+                    configuration.pools().required());
             CommandPipeline commandPipeline = new CommandPipeline(
                     ConfigurationMapper.admission(configuration),
                     System::nanoTime,

@@ -7,6 +7,8 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.server.config.RequiredPoolCount;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.metrics.CheckInMetrics;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
@@ -38,9 +40,11 @@ final class NodeMetrics implements LogMetrics {
 
     private final MetricsRegistry metricsRegistry;
     private final int poolsShown;
+    private final RequiredPools requiredPools;
 
     /** @param poolsShown number of pools with their own series */
-    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown) {
+    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools) {
+        this.requiredPools = requiredPools;
         this.metricsRegistry = metricsRegistry;
         this.poolsShown = poolsShown;
     }
@@ -183,7 +187,8 @@ final class NodeMetrics implements LogMetrics {
 
         private final StateReader stateReader;
         private final Runnable then;
-        private final StateStatistics stateStatistics = new StateStatistics(poolsShown);
+        private final RequiredPoolCount required = new RequiredPoolCount(requiredPools);
+        private final StateStatistics stateStatistics = new StateStatistics(poolsShown, required::add);
 
         PoolCount(StateReader stateReader, Runnable then) {
             this.stateReader = stateReader;
@@ -204,6 +209,7 @@ final class NodeMetrics implements LogMetrics {
             } else {
                 try {
                     metricsRegistry.state().update(stateStatistics, counted.time());
+                    metricsRegistry.state().updateRequired(required.byPattern());
                 } finally {
                     then.run();
                 }

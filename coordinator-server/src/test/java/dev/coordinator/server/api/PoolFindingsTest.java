@@ -169,6 +169,6 @@ final class PoolFindingsTest {
                 throw new AssertionError(commandFailure);
             }
         });
-        return PoolFindings.of(views.get(0), START + laterMillis);
+        return PoolFindings.of(views.get(0), false, START + laterMillis);
     }
 }

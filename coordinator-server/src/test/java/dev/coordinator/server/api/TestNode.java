@@ -16,6 +16,7 @@ import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -130,6 +131,7 @@ final class TestNode implements AutoCloseable {
                         Optional.of(new GatewaySettings(
                                 Optional.empty(), Optional.of(http), 8, 16_384, ConsoleMode.ON, Set.of())),
                         true,
+                        RequiredPools.NONE,
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
@@ -148,6 +150,7 @@ final class TestNode implements AutoCloseable {
                         LIMITS,
                         http(console),
                         true,
+                        RequiredPools.NONE,
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
@@ -175,6 +178,7 @@ final class TestNode implements AutoCloseable {
                         LIMITS,
                         HTTP,
                         true,
+                        RequiredPools.NONE,
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
@@ -186,7 +190,18 @@ final class TestNode implements AutoCloseable {
         return new TestNode(log, settings(0, limits, createPools));
     }
 
+    /** Node on which these pools should have a primary. */
+    static TestNode requiring(String pools) throws IOException {
+        return new TestNode(
+                new ImmediateLog(),
+                settings(0, LIMITS, true, RequiredPools.parse(pools).orElseThrow()));
+    }
+
     static ApiServerConfig settings(int port, ApiLimits limits, boolean createPools) {
+        return settings(port, limits, createPools, RequiredPools.NONE);
+    }
+
+    private static ApiServerConfig settings(int port, ApiLimits limits, boolean createPools, RequiredPools required) {
         return new ApiServerConfig(
                 new TcpListenAddress("127.0.0.1", port),
                 Optional.empty(),
@@ -194,6 +209,7 @@ final class TestNode implements AutoCloseable {
                 limits,
                 HTTP,
                 createPools,
+                required,
                 "cluster-a",
                 new NodeId("n1"),
                 "1.2.3",

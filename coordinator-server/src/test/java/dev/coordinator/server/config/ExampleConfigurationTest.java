@@ -89,6 +89,7 @@ final class ExampleConfigurationTest {
         return Arrays.stream(type.getRecordComponents()).flatMap(component -> {
             String name = prefix + snake(component);
             boolean value = component.getType() == HostPort.class
+                    || component.getType() == RequiredPools.class
                     || component.getGenericType() instanceof ParameterizedType
                     || !component.getType().isRecord();
             return value ? Stream.of(name) : components(name + ".", component.getType());

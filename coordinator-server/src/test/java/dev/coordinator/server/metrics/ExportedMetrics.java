@@ -64,6 +64,7 @@ final class ExportedMetrics {
         metricsRegistry.recordTokenRequest(Role.PRIMARY);
         metricsRegistry.recordDnsQuery(Role.PRIMARY);
         metricsRegistry.state().update(statistics(), ClusterTime.ZERO);
+        metricsRegistry.state().updateRequired(Map.of("p", 1));
         metricsRegistry
                 .webhooks()
                 .registerGauges(List.of("w"), () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true)));

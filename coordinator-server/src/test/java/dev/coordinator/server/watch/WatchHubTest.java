@@ -304,7 +304,8 @@ final class WatchHubTest {
                         List.of(),
                         List.of(),
                         List.of(),
-                        Optional.empty()))
+                        Optional.empty(),
+                        false))
                 .toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.server.api.text;
 
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.DurationText;
+import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.LogWrites;
@@ -62,6 +63,16 @@ public final class NodeFindings {
         findings.checkAccess();
         findings.found.sort(Comparator.comparing(Finding::getSeverity).reversed());
         return findings.found;
+    }
+
+    /** Problem of the cluster: no pool matches a pattern of {@code pools.required}. */
+    public static Finding missingPool(PoolPattern pattern) {
+        return finding(
+                Severity.SEVERITY_PROBLEM,
+                "primary",
+                "",
+                "the required pool " + pattern + " does not exist, so it has no primary",
+                PoolFindings.REQUIRED_REMEDY);
     }
 
     private void checkRole() {
@@ -244,12 +255,16 @@ public final class NodeFindings {
     }
 
     private void add(Severity severity, String check, String node, String text, String remedy) {
-        found.add(Finding.newBuilder()
+        found.add(finding(severity, check, node, text, remedy));
+    }
+
+    private static Finding finding(Severity severity, String check, String node, String text, String remedy) {
+        return Finding.newBuilder()
                 .setCheck(check)
                 .setSeverity(severity)
                 .setNodeId(node)
                 .setText(text)
                 .setRemedy(remedy)
-                .build());
+                .build();
     }
 }

@@ -42,12 +42,16 @@ public final class PoolFindings {
     /** Fraction of the lease. A smaller margin leaves no time to stop if two clock rates differ by a percent. */
     private static final double SMALL_MARGIN = 0.02;
 
+    static final String REQUIRED_REMEDY = "start an instance, or change pools.required on every node";
+
     private final PoolView pool;
     private final String name;
+    private final boolean isRequired;
     private final long wallMillis;
     private final List<Finding> found = new ArrayList<>();
 
-    private PoolFindings(PoolView pool, long wallMillis) {
+    private PoolFindings(PoolView pool, boolean isRequired, long wallMillis) {
+        this.isRequired = isRequired;
         this.pool = pool;
         this.name = pool.name().value();
         this.wallMillis = wallMillis;
@@ -56,10 +60,11 @@ public final class PoolFindings {
     /**
      * Finds them, the most urgent first.
      *
+     * @param isRequired whether the pool should always have a primary
      * @param wallMillis this node's wall clock
      */
-    public static List<Finding> of(PoolView pool, long wallMillis) {
-        PoolFindings findings = new PoolFindings(pool, wallMillis);
+    public static List<Finding> of(PoolView pool, boolean isRequired, long wallMillis) {
+        PoolFindings findings = new PoolFindings(pool, isRequired, wallMillis);
         findings.checkPrimary();
         findings.checkIdentities();
         findings.checkInstances();
@@ -77,7 +82,9 @@ public final class PoolFindings {
 
     private void checkPrimary() {
         LeaseState state = pool.leaseState();
-        if (state instanceof LeaseState.Vacant) {
+        if (pool.idle()) {
+            checkIdle();
+        } else if (state instanceof LeaseState.Vacant) {
             checkVacancy();
         } else if (state instanceof LeaseState.Designated designated) {
             warn(
@@ -85,14 +92,16 @@ public final class PoolFindings {
                     "no primary: " + designated.instance() + " is chosen but has not checked in yet",
                     "coordctl watch " + name);
         } else if (state instanceof LeaseState.Bootstrapping) {
-            warn(
+            add(
                     PoolCheck.BOOTSTRAPPING,
+                    severityWithoutPrimary(),
                     "no primary yet: " + pool.successors() + " of "
                             + count(pool.settings().minCandidates(), "required candidate") + " present",
                     "start the missing instances, or run: coordctl failover " + name);
         } else if (pool.grantsNothingForMillis() > 0) {
-            warn(
+            add(
                     PoolCheck.GRANTS_NOTHING,
+                    severityWithoutPrimary(),
                     "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
                             + " after a " + (state instanceof LeaseState.Deleted ? "deletion" : "recovery"),
                     "");
@@ -100,13 +109,30 @@ public final class PoolFindings {
         pool.primary().ifPresent(primary -> checkHolder(primary.instance()));
     }
 
+    /** Of a state without a primary that may be intended. */
+    private Severity severityWithoutPrimary() {
+        return isRequired ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING;
+    }
+
+    private void checkIdle() {
+        if (isRequired) {
+            problem(
+                    PoolCheck.NO_PRIMARY,
+                    "no primary, although one is required: all instances have left",
+                    REQUIRED_REMEDY);
+        } else {
+            add(PoolCheck.IDLE, Severity.SEVERITY_INFO, "idle: all instances have left", "");
+        }
+    }
+
     private void checkVacancy() {
         String paused = pool.pause().isPresent() ? "; the pool is paused" : "";
         if (pool.instances() == 0) {
-            warn(
+            add(
                     PoolCheck.NO_PRIMARY,
+                    severityWithoutPrimary(),
                     "no primary, and no instances",
-                    "start an instance, or run: coordctl pool delete " + name);
+                    isRequired ? REQUIRED_REMEDY : "start an instance, or run: coordctl pool delete " + name);
         } else if (pool.live() == 0) {
             problem(
                     PoolCheck.NO_PRIMARY,
@@ -322,7 +348,9 @@ public final class PoolFindings {
         FLAPPING(12, "flapping", "flapping"),
         SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
         CORDONED(14, "cordon", ""),
-        SETTINGS(15, "settings", "");
+        SETTINGS(15, "settings", ""),
+        /** Above 100, so lists show it after the pools without findings. */
+        IDLE(101, "idle", "idle");
 
         private final int rank;
         private final String check;
