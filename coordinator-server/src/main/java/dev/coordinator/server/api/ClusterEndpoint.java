@@ -8,6 +8,7 @@ import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
+import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -157,6 +158,14 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
         security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
         response.addAllNodes(ClusterProtoMapper.toProto(nodes))
                 .setRosterVersion(nodes.rosterHolder().version());
+        if (log.leader().isEmpty()) {
+            RosterHolder roster = nodes.rosterHolder();
+            roster.configuredElsewhere(settings.self())
+                    .flatMap(configured -> roster.current()
+                            .member(settings.self())
+                            .map(known -> NodeFindings.moved(known, configured)))
+                    .ifPresent(response::addFindings);
+        }
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
         return response.addAllFindings(NodeFindings.of(response)).build();
     }

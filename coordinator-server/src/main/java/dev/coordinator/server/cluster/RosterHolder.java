@@ -1,5 +1,7 @@
 package dev.coordinator.server.cluster;
 
+import java.util.Optional;
+
 /**
  * Holder of the newest roster that this node knows. Until the log has delivered one after the start, this is the roster
  * stored before the restart, or for a new cluster the list of nodes in the configuration. Thread-safe; never blocks.
@@ -9,6 +11,7 @@ public final class RosterHolder {
     private final Roster seed;
     private volatile Roster remembered = Roster.NONE;
     private volatile RosterHistory replicated = RosterHistory.NONE;
+    private volatile AddressChanges addressChanges = AddressChanges.NONE;
     private volatile Runnable rosterListener = () -> {};
 
     /** @param seed the nodes in the configuration, as the first roster */
@@ -19,6 +22,16 @@ public final class RosterHolder {
     /** Sets the roster that was stored before this process started. */
     public void setRemembered(Roster roster) {
         remembered = roster;
+    }
+
+    /** Sets the addresses that the operator changed while this node was stopped. */
+    public void setAddressChanges(AddressChanges changes) {
+        addressChanges = changes;
+    }
+
+    /** The addresses that the operator changed, until this node has stored a roster with them. */
+    public AddressChanges addressChanges() {
+        return addressChanges;
     }
 
     /** Sets the roster from the log or from a snapshot. */
@@ -58,10 +71,19 @@ public final class RosterHolder {
         return seed;
     }
 
-    /** Newest known roster. Does not go back while older log entries are replayed. */
+    /** The node as its configuration has it, if the cluster knows it at other addresses. */
+    public Optional<ClusterMember> configuredElsewhere(NodeId node) {
+        return seed.member(node)
+                .filter(configured -> current()
+                        .member(node)
+                        .filter(known -> !known.isAt(configured.api(), configured.raft()))
+                        .isPresent());
+    }
+
+    /** Newest known roster, with the {@link #addressChanges}. Does not go back while older log entries are replayed. */
     public Roster current() {
         Roster logged = replicated.roster();
         Roster known = logged.version() >= remembered.version() ? logged : remembered;
-        return known.isWritten() ? known : seed;
+        return known.isWritten() ? addressChanges.applyTo(known) : seed;
     }
 }

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * the previous one stopped.
  *
  * <p>A node that joins is brought up to date and made a voter, then recorded as a member. A node that leaves is
- * removed from the voters, then from the roster; if it is the leader, it transfers leadership first.
+ * removed from the voters, then from the roster; if it is the leader, it transfers leadership first. Addresses that
+ * the operator changed on the stopped node are written to the roster.
  */
 public final class MembershipReconciler {
 
@@ -97,7 +98,10 @@ public final class MembershipReconciler {
             // The new leader finishes what this node started; JRaft may not report the end of it here.
             busy = false;
         }
-        if (!leads || (roster.isWritten() && roster.memberInTransition().isEmpty())) {
+        if (!leads
+                || (roster.isWritten()
+                        && roster.memberInTransition().isEmpty()
+                        && rosterHolder.addressChanges().nextUpdate(roster).isEmpty())) {
             return;
         }
         roster.memberInTransition()
@@ -118,8 +122,11 @@ public final class MembershipReconciler {
 
     private void step(Roster roster, VoterView voterView) {
         Optional<ClusterMember> changing = roster.memberInTransition();
+        Optional<RosterUpdate> move = rosterHolder.addressChanges().nextUpdate(roster);
         if (!roster.isWritten()) {
             proposeRoster(RosterUpdate.first(rosterHolder.seed()));
+        } else if (move.isPresent()) {
+            proposeRoster(move.get());
         } else if (changing.isEmpty()) {
             busy = false;
         } else if (changing.get().state() == MemberState.JOINING) {

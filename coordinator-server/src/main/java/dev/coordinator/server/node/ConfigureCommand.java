@@ -13,15 +13,10 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.GroupPrincipal;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
@@ -33,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -175,7 +169,7 @@ final class ConfigureCommand implements Callable<Integer> {
         if (!replaces) {
             DurableFiles.writeAtomically(configFile, content, "rw-r--r--");
         } else if (keepPrevious("configuration, with its comments,", configFile, content)) {
-            NodeUser.rewrite(configFile, content);
+            rewrite(configFile, content);
         }
         String start = configFile.equals(DEFAULT_CONFIG_FILE)
                 ? "systemctl restart coordinator-server"
@@ -353,39 +347,11 @@ final class ConfigureCommand implements Callable<Integer> {
         return new CommandException(ServerExitStatus.USAGE, message);
     }
 
-    /** User that runs the node, for whom root creates files. */
-    record NodeUser(UserPrincipal user, GroupPrincipal group) {
-
-        /** Owner of the nearest existing folder above the data directory. */
-        static NodeUser ofDataDirectory(Path directory) throws IOException {
-            Path above = directory.toAbsolutePath();
-            while (!Files.exists(above) && above.getParent() != null) {
-                above = above.getParent();
-            }
-            PosixFileAttributes owner = Files.readAttributes(above, PosixFileAttributes.class);
-            return new NodeUser(owner.owner(), owner.group());
-        }
-
-        /** Makes this user the owner of a file, or of a folder with its contents. */
-        void own(Path root) throws IOException {
-            try (Stream<Path> all = Files.walk(root)) {
-                for (Path each : all.toList()) {
-                    PosixFileAttributeView view =
-                            Files.getFileAttributeView(each, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-                    if (!view.readAttributes().owner().equals(user)) {
-                        view.setOwner(user);
-                        view.setGroup(group);
-                    }
-                }
-            }
-        }
-
-        /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
-        static void rewrite(Path file, byte[] content) throws IOException {
-            Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-            Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-            DurableFiles.replace(file, unfinished);
-        }
+    /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
+    static void rewrite(Path file, byte[] content) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+        DurableFiles.replace(file, unfinished);
     }
 }

@@ -66,13 +66,12 @@ final class LocalNodeStatus implements LocalNode {
     /** Warns if the other nodes use other addresses for this node than its configuration has. */
     static void warnIfMoved(RosterHolder rosterHolder, NodeId self) {
         Optional<ClusterMember> known = rosterHolder.current().member(self);
-        Optional<ClusterMember> configured = rosterHolder.seed().member(self);
-        if (known.isPresent()
-                && configured.isPresent()
-                && !known.get().isAt(configured.get().api(), configured.get().raft())) {
+        Optional<ClusterMember> configured = rosterHolder.configuredElsewhere(self);
+        if (known.isPresent() && configured.isPresent()) {
             LOG.warn(
                     "event=found-elsewhere node={} configured-api={} configured-raft={} known-api={} known-raft={}"
-                            + " why=\"if it has moved, tell the others: coordctl cluster move\"",
+                            + " why=\"if it has moved, tell the others: coordctl cluster move. If most nodes have"
+                            + " moved, stop each and run coordinator-server readdress\"",
                     self,
                     configured.get().api(),
                     configured.get().raft(),

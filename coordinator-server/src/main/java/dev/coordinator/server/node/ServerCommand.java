@@ -27,6 +27,7 @@ import picocli.CommandLine;
             JoinCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
+            ReaddressCommand.class,
             DevCommand.class,
             ServerCommand.NewClusterIdCommand.class,
             ServerCommand.CheckCommand.class
@@ -44,6 +45,7 @@ import picocli.CommandLine;
             "",
             "New cluster from a backup: `coordinator-server restore --help`.",
             "After most nodes are permanently lost: `coordinator-server recover --help`.",
+            "After most nodes got new addresses: `coordinator-server readdress --help`.",
             "",
             "Exit status",
             "  143, 130  stopped by SIGTERM or Ctrl-C",

@@ -83,6 +83,59 @@ public final class ClusterProbe {
         return !listeners(settings).isEmpty();
     }
 
+    /** The node of this cluster that responds at an address; empty if none does. */
+    public Optional<NodeId> nodeAt(HostPort address) throws InterruptedException {
+        if (!acceptsConnections(address)) {
+            return Optional.empty();
+        }
+        PeerClient client = newClient();
+        try {
+            return send(client, address, NodeInfoProtocol.request(settings.clusterId(), new byte[0]))
+                    .flatMap(NodeInfoProtocol::parse)
+                    .map(NodeInfo::node);
+        } finally {
+            client.shutdown();
+        }
+    }
+
+    /**
+     * Asks the other configured nodes whether their cluster has one of these ids. A node doesn't reveal its id.
+     *
+     * @return by node that responded, the id that it accepts; empty if it belongs to another cluster
+     */
+    public SortedMap<NodeId, Optional<String>> findClusterIds(List<String> candidates) throws InterruptedException {
+        SortedMap<NodeId, Optional<String>> found = new TreeMap<>();
+        PeerClient client = newClient();
+        try {
+            for (Map.Entry<NodeId, HostPort> other : listeners(settings).entrySet()) {
+                for (String candidate : candidates) {
+                    Optional<PeerRpcResponse> answer = sendOnce(
+                            client,
+                            PeerAddressResolver.endpoint(other.getValue()),
+                            NodeInfoProtocol.request(candidate, new byte[0]));
+                    if (answer.isEmpty()) {
+                        break;
+                    }
+                    boolean isAccepted = answer.get().kind() == PeerRpcResponse.ResponseKind.HANDLED;
+                    found.put(other.getKey(), Optional.of(candidate).filter(id -> isAccepted));
+                    if (isAccepted) {
+                        break;
+                    }
+                }
+            }
+            return found;
+        } finally {
+            client.shutdown();
+        }
+    }
+
+    private PeerClient newClient() {
+        JRaftProcessSetup.setSystemProperties();
+        PeerClient client = new PeerClient();
+        settings.tls().ifPresent(client::enableTls);
+        return client;
+    }
+
     /**
      * Why this node must not get a first data directory; empty: it may.
      *
@@ -98,9 +151,7 @@ public final class ClusterProbe {
      */
     private Optional<String> findReasonNotToBootstrap(boolean ignoreOtherPrograms, int minResponses, Runnable onRunning)
             throws InterruptedException {
-        JRaftProcessSetup.setSystemProperties();
-        PeerClient client = new PeerClient();
-        settings.tls().ifPresent(client::enableTls);
+        PeerClient client = newClient();
         try {
             List<NodeId> answered = new ArrayList<>();
             boolean isRunning = false;

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * <p>It contains {@code identity} (the node and cluster that own it), {@code lock}, {@code begun} (exists once the
  * node has run here), {@code log}, {@code meta} (term, vote and last log position), {@code snapshot}, {@code roster}
- * (last known addresses of the other nodes) and {@code native} (see {@link NativeLibraries}).
+ * (last known addresses of the other nodes), for a while {@code addresses} (see {@link AddressChangeFile}) and {@code native} (see {@link NativeLibraries}).
  *
  * <p>A node that lost this directory has forgotten its vote and could vote twice in one term. So a node never runs on
  * an empty directory: only {@link #bootstrap} and {@link #join}, which an operator requests explicitly, create an
@@ -148,6 +148,12 @@ public final class DataDirectory implements Closeable {
                 && DirectoryIdentity.parse(Files.readAllBytes(identity))
                         .map(found -> found.belongsTo(clusterId, node))
                         .orElse(true);
+    }
+
+    /** The identity of the directory; empty if it has none, or if that is damaged. */
+    public static Optional<DirectoryIdentity> identityOf(Path root) throws IOException {
+        Path identity = root.resolve("identity");
+        return Files.exists(identity) ? DirectoryIdentity.parse(Files.readAllBytes(identity)) : Optional.empty();
     }
 
     Path log() {
@@ -321,7 +327,7 @@ public final class DataDirectory implements Closeable {
      * @param storageId number of this data directory among those the node has had; the initial nodes of a cluster have the
      *     first
      */
-    record DirectoryIdentity(int format, String clusterId, NodeId node, StorageId storageId) {
+    public record DirectoryIdentity(int format, String clusterId, NodeId node, StorageId storageId) {
 
         static final int FORMAT = 1;
 

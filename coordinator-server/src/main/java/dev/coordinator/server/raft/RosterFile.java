@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.server.cluster.AddressChanges;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -34,10 +35,12 @@ final class RosterFile {
 
     private final Path file;
     private final RosterHolder rosterHolder;
+    private final AddressChangeFile addressChanges;
     private Roster saved = Roster.NONE;
 
     RosterFile(Path file, RosterHolder rosterHolder) {
         this.file = file;
+        this.addressChanges = new AddressChangeFile(file);
         this.rosterHolder = rosterHolder;
     }
 
@@ -51,6 +54,8 @@ final class RosterFile {
                 }
                 saved = read.orElse(Roster.NONE);
                 rosterHolder.setRemembered(saved);
+                rosterHolder.setAddressChanges(addressChanges.read());
+                forgetAddressChangesOfSavedRoster();
             }
         } catch (IOException unreadable) {
             LOG.warn("event=roster-file-unreadable file={} why=\"{}\"", file, unreadable.toString());
@@ -79,8 +84,18 @@ final class RosterFile {
         try {
             DurableFiles.writeAtomically(file, encode(roster).getBytes(StandardCharsets.UTF_8));
             saved = roster;
+            forgetAddressChangesOfSavedRoster();
         } catch (IOException refused) {
             LOG.warn("event=roster-file-not-written file={} why=\"{}\"", file, refused.toString());
+        }
+    }
+
+    /** Otherwise they would apply again if a node returned to its old addresses. */
+    private void forgetAddressChangesOfSavedRoster() throws IOException {
+        AddressChanges pending = rosterHolder.addressChanges().pendingIn(saved);
+        if (!pending.equals(rosterHolder.addressChanges())) {
+            rosterHolder.setAddressChanges(pending);
+            addressChanges.write(pending);
         }
     }
 

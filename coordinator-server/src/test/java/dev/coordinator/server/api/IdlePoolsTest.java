@@ -3,10 +3,10 @@ package dev.coordinator.server.api;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.server.config.RequiredPoolCount;
-import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.server.config.RequiredPoolCount;
+import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader.ReadCallback;

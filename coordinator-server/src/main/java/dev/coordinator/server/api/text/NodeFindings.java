@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.DurationText;
 import dev.coordinator.server.config.PoolPattern;
@@ -73,6 +74,19 @@ public final class NodeFindings {
                 "",
                 "the required pool " + pattern + " does not exist, so it has no primary",
                 PoolFindings.REQUIRED_REMEDY);
+    }
+
+    /** Problem of a node without a leader: its configuration has other addresses for it than its roster. */
+    public static Finding moved(ClusterMember known, ClusterMember configured) {
+        return finding(
+                Severity.SEVERITY_PROBLEM,
+                "addresses",
+                known.id().value(),
+                "may have moved: its configuration has " + configured.api() + " (raft " + configured.raft()
+                        + "), but the cluster knows it at " + known.api() + " (raft " + known.raft() + ")",
+                "if the other nodes have a leader: coordctl cluster move " + known.id() + " --api " + configured.api()
+                        + " --raft " + configured.raft()
+                        + "; otherwise stop each node, and run on it: coordinator-server readdress --config FILE");
     }
 
     private void checkRole() {
