@@ -117,32 +117,35 @@ spec:
         app.kubernetes.io/version: 0.1.0-SNAPSHOT
         app.kubernetes.io/managed-by: Helm
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: coordinator
+                  app.kubernetes.io/name: coordinator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # shutdown.grace, and 20 s to close the log.
-      terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: coordinator
-              app.kubernetes.io/instance: coordinator
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: coordinator
-              app.kubernetes.io/instance: coordinator
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/instance: coordinator
+            app.kubernetes.io/name: coordinator
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: node
           image: "coordinator:0.1.0-SNAPSHOT"

@@ -38,15 +38,30 @@ resources:
   limits: {memory: 1Gi}
 
 # ScheduleAnyway: spread the pods if possible. DoNotSchedule: a pod waits until it has a machine of its own, in a zone with
-# the fewest pods. The machines then need the label topology.kubernetes.io/zone.
+# the fewest pods. The machines then need the label topology.kubernetes.io/zone, unless zones is false.
 spread: ScheduleAnyway
+zones: true
 
-# Who may connect to the API and HTTP ports, as in a NetworkPolicy. Default: all pods of the namespace. Empty: none.
+# Port for DNS (docs/guide/dns.md) of the pods and the Service, above 1023; 0: no DNS.
+dnsPort: 0
+# Domain of the Kubernetes cluster, for the names in cert-manager's certificate.
+clusterDomain: cluster.local
+
+# An upgrade is refused if it would stop a second node. To upgrade anyway, set this to the number in the message.
+upgradeAnyway: 0
+
+# Who may connect to the API, HTTP and DNS ports, as in a NetworkPolicy. Default: all pods of the namespace. Empty: none.
 clients:
   - podSelector: {}
 
 # For the Prometheus operator.
 serviceMonitor: false
+# Labels by which Prometheus selects its monitors, for example: {release: kube-prometheus-stack}
+serviceMonitorLabels: {}
+# Secret with ca.crt, tls.crt and tls.key for Prometheus. Default: RELEASE-client.
+serviceMonitorSecret: ""
 
 # More fields of the pods, for example: {nodeSelector: {disk: ssd}, priorityClassName: critical}
+# They are merged with those of the chart. The pods run as user, group and fsGroup 10001. An empty text removes a key of
+# securityContext, so that OpenShift assigns the ids: {securityContext: {runAsUser: "", runAsGroup: "", fsGroup: ""}}
 pod: {}

@@ -16,3 +16,75 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "coordinator.clusterId" -}}
 {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 32) }}
 {{- end }}
+
+{{- /* Empty without DNS. */}}
+{{- define "coordinator.dnsPort" -}}
+{{- $listen := get (.Values.settings | default dict) "dns.listen" | toString }}
+{{- with regexFind "[0-9]+$" $listen | default .Values.dnsPort }}
+{{- if or (lt (int .) 1024) (gt (int .) 65535) }}
+{{- fail (printf "The DNS port must be from 1024 to 65535, not %v." .) }}
+{{- end }}
+{{- int . }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Fields of the pods that the value `pod` can change. Their defaults are here, because an upgrade with --reuse-values
+doesn't read those of values.yaml.
+*/}}
+{{- define "coordinator.podFields" -}}
+{{- $selector := dict "matchLabels" (include "coordinator.selector" . | fromYaml) }}
+{{- $zone := "topology.kubernetes.io/zone" }}
+{{- $hasZones := ne (toString .Values.zones) "false" }}
+{{- $machines := dict "topologyKey" "kubernetes.io/hostname" "maxSkew" 1 "whenUnsatisfiable" .Values.spread "labelSelector" $selector }}
+{{- /* The grace period is shutdown.grace, and 20 s to close the log. */}}
+{{- $fields := dict "automountServiceAccountToken" false "enableServiceLinks" false "terminationGracePeriodSeconds" 30
+    "topologySpreadConstraints" (list $machines) }}
+{{- if eq .Values.spread "DoNotSchedule" }}
+{{- if $hasZones }}
+{{- $_ := set $fields "topologySpreadConstraints" (list (set (deepCopy $machines) "topologyKey" $zone) $machines) }}
+{{- end }}
+{{- /* With fewer machines than a cluster can have nodes, maxSkew is the limit of each machine. */}}
+{{- $_ := set $machines "minDomains" 9 }}
+{{- else if $hasZones }}
+{{- /* Not a second constraint: the scheduler ignores all of them for a machine that lacks the label of one. */}}
+{{- $term := dict "weight" 100 "podAffinityTerm" (dict "topologyKey" $zone "labelSelector" $selector) }}
+{{- $_ := set $fields "affinity" (dict "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list $term))) }}
+{{- end }}
+{{- with .Values.imagePullSecrets }}
+{{- $_ := set $fields "imagePullSecrets" . }}
+{{- end }}
+{{- $pod := .Values.pod | default dict }}
+{{- $security := dict "runAsNonRoot" true "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001
+    "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- range $key, $value := $pod.securityContext }}
+{{- if or (kindIs "invalid" $value) (eq (toString $value) "") }}
+{{- $_ := unset $security $key }}
+{{- else }}
+{{- $_ := set $security $key $value }}
+{{- end }}
+{{- end }}
+{{- set (mergeOverwrite $fields (omit $pod "securityContext")) "securityContext" $security | toYaml }}
+{{- end }}
+
+{{- /*
+Takes the pods in the order of their numbers, an empty one for each that is missing. Returns the number of a pod that is
+down while one with a higher number is ready. An update begins at the highest number and waits for each pod, so it would
+stop the ready one without a look at this one.
+*/}}
+{{- define "coordinator.overlookedPod" -}}
+{{- $down := "" }}
+{{- $overlooked := "" }}
+{{- range $number, $pod := . }}
+{{- $isReady := false }}
+{{- range dig "status" "conditions" list $pod }}
+{{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
+{{- end }}
+{{- if and $isReady (not (dig "metadata" "deletionTimestamp" "" $pod)) }}
+{{- $overlooked = $down }}
+{{- else }}
+{{- $down = toString $number }}
+{{- end }}
+{{- end }}
+{{- $overlooked }}
+{{- end }}

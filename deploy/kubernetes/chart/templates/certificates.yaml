@@ -48,6 +48,7 @@ spec:
     - {{ $name }}
     - {{ $name }}.{{ .Release.Namespace }}
     - {{ $name }}.{{ .Release.Namespace }}.svc
+    - {{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain | default "cluster.local" }}
     {{- range $i := until 9 }}
     - {{ $name }}-{{ $i }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc
     {{- end }}

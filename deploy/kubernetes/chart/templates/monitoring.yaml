@@ -1,10 +1,11 @@
 {{- if .Values.serviceMonitor }}
 {{- $tls := include "coordinator.tlsSecret" . }}
+{{- $client := .Values.serviceMonitorSecret | default (print .Release.Name "-client") }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "coordinator.labels" . | nindent 4 }}
+  labels: {{- mergeOverwrite (include "coordinator.labels" . | fromYaml) (.Values.serviceMonitorLabels | default dict) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -19,8 +20,8 @@ spec:
       scheme: https
       tlsConfig:
         serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
-        ca: {secret: {name: {{ .Release.Name }}-client, key: ca.crt}}
-        cert: {secret: {name: {{ .Release.Name }}-client, key: tls.crt}}
-        keySecret: {name: {{ .Release.Name }}-client, key: tls.key}
+        ca: {secret: {name: {{ $client }}, key: ca.crt}}
+        cert: {secret: {name: {{ $client }}, key: tls.crt}}
+        keySecret: {name: {{ $client }}, key: tls.key}
       {{- end }}
 {{- end }}

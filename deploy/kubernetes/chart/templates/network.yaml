@@ -26,6 +26,10 @@ spec:
   ports:
     - {name: grpc, port: 7400, targetPort: grpc}
     - {name: http, port: 7402, targetPort: http}
+    {{- with include "coordinator.dnsPort" . }}
+    - {name: dns, port: {{ . }}, targetPort: dns, protocol: UDP}
+    - {name: dns-tcp, port: {{ . }}, targetPort: dns-tcp}
+    {{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -46,6 +50,10 @@ spec:
       ports:
         - {port: grpc}
         - {port: http}
+        {{- if include "coordinator.dnsPort" $ }}
+        - {port: dns, protocol: UDP}
+        - {port: dns-tcp}
+        {{- end }}
     {{- end }}
 ---
 # Drained machines take down one node at a time.

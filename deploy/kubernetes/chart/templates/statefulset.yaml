@@ -1,5 +1,6 @@
 {{- $name := .Release.Name }}
 {{- $tls := include "coordinator.tlsSecret" . }}
+{{- $dns := include "coordinator.dnsPort" . }}
 {{- if not (or $tls .Values.insecure) }}
 {{- fail "Set tls.certManager=true, tls.secret=NAME, or insecure=true." }}
 {{- end }}
@@ -26,35 +27,7 @@ spec:
     metadata:
       labels: {{- include "coordinator.labels" . | nindent 8 }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      # shutdown.grace, and 20 s to close the log.
-      terminationGracePeriodSeconds: 30
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.pod }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-      topologySpreadConstraints:
-        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-        - topologyKey: {{ . }}
-          maxSkew: 1
-          whenUnsatisfiable: {{ $.Values.spread }}
-          {{- if and (eq $.Values.spread "DoNotSchedule") (eq . "kubernetes.io/hostname") }}
-          # With fewer machines than a cluster can have nodes, maxSkew is the limit of each machine.
-          minDomains: 9
-          {{- end }}
-          labelSelector:
-            matchLabels: {{- include "coordinator.selector" $ | nindent 14 }}
-        {{- end }}
+      {{- include "coordinator.podFields" . | nindent 6 }}
       containers:
         - name: node
           image: {{ .Values.image | default (print "coordinator:" .Chart.AppVersion) | quote }}
@@ -98,6 +71,9 @@ spec:
             - {name: COORDCTL_CERT, value: {{ $certificate }}}
             - {name: COORDCTL_KEY, value: {{ $key }}}
             {{- end }}
+            {{- if $dns }}
+            {{- $_ := set $settings "dns.listen" (print "0.0.0.0:" $dns) }}
+            {{- end }}
             {{- range $key, $value := mergeOverwrite $settings .Values.settings }}
             - name: COORDINATOR_{{ $key | replace "." "_" | upper }}
               value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
@@ -106,6 +82,10 @@ spec:
             - {name: grpc, containerPort: 7400}
             - {name: raft, containerPort: 7401}
             - {name: http, containerPort: 7402}
+            {{- if $dns }}
+            - {name: dns, containerPort: {{ $dns }}, protocol: UDP}
+            - {name: dns-tcp, containerPort: {{ $dns }}}
+            {{- end }}
           # By Unix domain socket, because kubelet has no client certificate.
           readinessProbe:
             exec:

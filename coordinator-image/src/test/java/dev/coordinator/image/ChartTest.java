@@ -12,6 +12,7 @@ import io.fabric8.certmanager.api.model.v1.Issuer;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -23,9 +24,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.DeserializationFeature;
@@ -154,6 +159,120 @@ final class ChartTest {
         assertThat(policy.getSpec().getIngress())
                 .singleElement()
                 .satisfies(rule -> assertThat(rule.getFrom()).isNotEmpty());
+    }
+
+    @Test
+    void onlyTheStrictSpreadNeedsZoneLabels(@TempDir Path folder) throws IOException {
+        PodSpec usual = pod(render(folder, "insecure: true"));
+        PodSpec strict = pod(render(folder, "{insecure: true, spread: DoNotSchedule}"));
+        PodSpec withoutZones = pod(render(folder, "{insecure: true, spread: DoNotSchedule, zones: false}"));
+
+        assertThat(spreadKeys(usual)).containsExactly("kubernetes.io/hostname");
+        assertThat(usual.getAffinity().getPodAntiAffinity().getPreferredDuringSchedulingIgnoredDuringExecution())
+                .extracting(term -> term.getPodAffinityTerm().getTopologyKey())
+                .containsExactly("topology.kubernetes.io/zone");
+        assertThat(spreadKeys(strict)).containsExactly("topology.kubernetes.io/zone", "kubernetes.io/hostname");
+        assertThat(spreadKeys(withoutZones)).containsExactly("kubernetes.io/hostname");
+    }
+
+    @Test
+    void userIdsCanBeChangedAndRemoved(@TempDir Path folder) throws IOException {
+        PodSpec pod = pod(render(folder, """
+                insecure: true
+                pod:
+                  securityContext: {runAsUser: "", fsGroup: 1000680000}
+                  terminationGracePeriodSeconds: 45
+                """));
+
+        assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
+        assertThat(pod.getSecurityContext().getFsGroup()).isEqualTo(1_000_680_000);
+        assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
+        assertThat(pod.getTerminationGracePeriodSeconds()).isEqualTo(45);
+    }
+
+    @Test
+    void monitorGetsItsLabelsAndSecret(@TempDir Path folder) throws IOException {
+        ServiceMonitor monitor = first(ServiceMonitor.class, render(folder, """
+                {tls: {secret: pki}, serviceMonitor: true, serviceMonitorLabels: {release: stack}, serviceMonitorSecret: scraper}
+                """));
+
+        assertThat(monitor.getMetadata().getLabels()).containsEntry("release", "stack");
+        assertThat(monitor.getSpec()
+                        .getEndpoints()
+                        .get(0)
+                        .getTlsConfig()
+                        .getKeySecret()
+                        .getName())
+                .isEqualTo("scraper");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dnsPort: 7453", "settings: {dns.listen: '0.0.0.0:7453'}"})
+    void dnsIsReachableThroughServiceAndPolicy(String value, @TempDir Path folder) throws Exception {
+        List<HasMetadata> objects = render(folder, "insecure: true\n" + value);
+
+        assertThat(configuration(objects).dns().listen().orElseThrow()).hasToString("0.0.0.0:7453");
+        assertThat(pod(objects).getContainers().get(0).getPorts())
+                .filteredOn(port -> port.getContainerPort() == 7453)
+                .extracting(port -> port.getName())
+                .containsExactly("dns", "dns-tcp");
+        assertThat(objects.stream()
+                        .filter(object -> object instanceof Service
+                                && object.getMetadata().getName().equals("ha"))
+                        .flatMap(service -> ((Service) service).getSpec().getPorts().stream()))
+                .filteredOn(port -> port.getPort() == 7453)
+                .hasSize(2);
+        assertThat(first(NetworkPolicy.class, objects)
+                        .getSpec()
+                        .getIngress()
+                        .get(1)
+                        .getPorts())
+                .extracting(port -> port.getPort().getStrVal())
+                .contains("dns", "dns-tcp");
+    }
+
+    @Test
+    void privilegedDnsPortIsRejected() {
+        assertThatThrownBy(() ->
+                        template().set("insecure", true).set("dnsPort", 53).call())
+                .hasMessageContaining("from 1024 to 65535, not 53");
+    }
+
+    /** A letter for each pod: ready, unready, missing or terminating. */
+    @ParameterizedTest
+    @CsvSource({"rrr,", "urr,0", "rmr,1", "trr,0", "rru,", "rrruu,", "uuu,", "rurru,1"})
+    void upgradeIsRefusedIfItWouldStopASecondNode(String states, String overlooked, @TempDir Path chart)
+            throws IOException {
+        Path templates = Files.createDirectories(chart.resolve("templates"));
+        Files.copy(CHART.resolve("Chart.yaml"), chart.resolve("Chart.yaml"));
+        Files.copy(CHART.resolve("templates/_helpers.tpl"), templates.resolve("_helpers.tpl"));
+        Files.writeString(
+                templates.resolve("result.yaml"), "pod: '{{ include \"coordinator.overlookedPod\" .Values.pods }}'");
+        String status = "status: {conditions: [{type: PodScheduled, status: 'True'}, {type: Ready, status: '%s'}]}";
+        Map<String, String> pods = Map.of(
+                "r", "{" + status.replace("%s", "True") + "}",
+                "u", "{" + status.replace("%s", "False") + "}",
+                "m", "{}",
+                "t", "{metadata: {deletionTimestamp: soon}, " + status.replace("%s", "True") + "}");
+        Files.writeString(
+                chart.resolve("values.yaml"),
+                "pods: "
+                        + states.chars()
+                                .mapToObj(Character::toString)
+                                .map(pods::get)
+                                .toList());
+
+        assertThat(new Helm(chart).template().call()).contains("pod: '" + Objects.toString(overlooked, "") + "'");
+    }
+
+    private static PodSpec pod(List<HasMetadata> objects) {
+        return first(StatefulSet.class, objects).getSpec().getTemplate().getSpec();
+    }
+
+    private static List<String> spreadKeys(PodSpec pod) {
+        return pod.getTopologySpreadConstraints().stream()
+                .map(constraint -> constraint.getTopologyKey())
+                .toList();
     }
 
     private static List<HasMetadata> render(Path folder, String values) throws IOException {
