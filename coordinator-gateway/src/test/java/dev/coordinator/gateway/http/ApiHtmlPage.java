@@ -27,7 +27,7 @@ final class ApiHtmlPage {
             <pre>curl -X POST http://HOST:PORT/v1/pools/billing/instances/a:checkIn</pre>
             <p>Check in again within <code>nextCheckInMs</code>. Your instance is primary while <code>role</code> is
             <code>ROLE_PRIMARY</code>, for <code>leaseValidMs</code> counted from the moment before you sent the request.</p>
-            <p>OpenAPI description: <a href="/openapi.json">openapi.json</a></p>
+            <p>OpenAPI description: <a href="openapi.json">openapi.json</a></p>
             <table>
             <tr><th>Request</th><th>Description</th></tr>
             """;

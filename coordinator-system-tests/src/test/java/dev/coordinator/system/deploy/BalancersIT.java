@@ -104,6 +104,35 @@ final class BalancersIT {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(served(nginx)).isEqualTo("200 a"));
     }
 
+    @Test
+    void nginxServesTheApiBelowAPrefixWithEncodedNames() throws Exception {
+        String page = Files.readString(Path.of("..", "docs", "operate", "console.md"));
+        String location = page.split("```nginx", 2)[1].split("```", 2)[0];
+        Path file = Files.writeString(folder.resolve("prefix.conf"), """
+                daemon off; master_process off; pid nginx.pid; events {}
+                http { access_log off; server { listen 127.0.0.1:8080; %s } }
+                """.formatted(location));
+        int port = balancer(file.toString(), "nginx", "-e", "stderr", "-p", folder + "/", "-c");
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> get(port, "/coordinator/readyz").statusCode() == 200);
+        String pool = "/coordinator/v1/pools/eu%2Fshop";
+
+        HttpResponse<String> checkIn = client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + pool + "/instances/web1%3A8080:checkIn"))
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+
+        assertThat(checkIn.body()).contains("ROLE_PRIMARY");
+        assertThat(get(port, pool).body()).contains("web1:8080");
+        assertThat(get(port, "/coordinator/v1/pools?prefix=eu%2F").body())
+                .contains("eu/shop")
+                .doesNotContain("demo");
+        assertThat(get(port, "/coordinator/").body()).contains("<html");
+        assertThat(get(port, "/coordinator/api").body()).contains("href=\"openapi.json\"");
+    }
+
     private void assertFollowsThePrimary(int port) throws Exception {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(served(port)).isEqualTo("200 a"));
 
