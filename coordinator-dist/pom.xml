@@ -376,6 +376,9 @@
                   <afterRemoval>
                     <file>${project.basedir}/../deploy/package/rpm/postun</file>
                   </afterRemoval>
+                  <afterTransaction>
+                    <file>${project.basedir}/../deploy/package/rpm/posttrans</file>
+                  </afterTransaction>
                 </configuration>
               </execution>
             </executions>

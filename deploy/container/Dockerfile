@@ -8,6 +8,9 @@ COPY . /opt/coordinator
 COPY deploy/container/coordinator.yaml /etc/coordinator/coordinator.yaml
 # A new volume gets these permissions.
 RUN install -d -m 0777 /var/lib/coordinator
+# COPY keeps the permissions with which the archive was unpacked.
+RUN chmod -R a+rX /opt/coordinator /etc/coordinator
+RUN command -v curl >/dev/null || { echo "The base image has no curl, which the health checks need." >&2; exit 1; }
 
 ENV PATH=/opt/coordinator/bin:/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     HOME=/tmp \

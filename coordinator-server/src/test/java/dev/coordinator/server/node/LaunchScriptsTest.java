@@ -33,6 +33,60 @@ final class LaunchScriptsTest {
         assertThat(ended.output()).startsWith(script + ": ").contains(".jar");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void newerJavaIsFoundBesideAnOldDefault(String name) throws Exception {
+        Path bin = Files.createDirectories(folder.resolve("installed").resolve("bin"));
+        Files.createFile(Files.createDirectories(bin.resolveSibling("lib").resolve("server"))
+                .resolve("coordinator-server-1.jar"));
+        Files.createFile(bin.resolve("coordctl.jar"));
+        Path jvms = folder.resolve("jvm");
+        String text = Files.readString(Path.of("..", "deploy", "bin", name));
+        Path script = Files.writeString(bin.resolve(name), text.replace("/usr/lib/jvm", jvms.toString()));
+        Path old = fakeJava(jvms.resolve("java-11"), "11.0.2");
+        Map<String, String> environment = Map.of("JAVA_HOME", "", "PATH", old + "/bin:" + System.getenv("PATH"));
+
+        Ended alone = run(environment, "bash", script.toString());
+        fakeJava(jvms.resolve("java-17"), "17.0.1");
+        Ended beside = run(environment, "bash", script.toString());
+        Ended chosen = run(Map.of("JAVA_HOME", old.toString()), "bash", script.toString());
+
+        assertThat(alone.status()).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(alone.output()).contains(old + "/bin/java is");
+        assertThat(beside).isEqualTo(new Ended(0, "ran 17.0.1\n"));
+        assertThat(chosen.status()).isEqualTo(ServerExitStatus.USAGE);
+    }
+
+    private static Path fakeJava(Path home, String version) throws Exception {
+        Path java =
+                Files.writeString(Files.createDirectories(home.resolve("bin")).resolve("java"), """
+                #!/bin/sh
+                if [ "$1" = -version ]; then echo 'openjdk version "%1$s"'; else echo 'ran %1$s'; fi
+                """.formatted(version));
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return home;
+    }
+
+    /** The command of each unit, as systemd passes it to the shell. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"deploy/systemd/coordctl-run@.service", "clients/examples/systemd/coordinator-check-in@.service"
+            })
+    void unitsReadTheHostNameAtEachStartAndRefuseLocalhost(String unit) throws Exception {
+        String command = Files.readString(Path.of("..", unit))
+                .split("ExecStart=/bin/sh -c '", 2)[1]
+                .split("'", 2)[0]
+                .replace("$$", "$")
+                .replaceFirst("exec \\S+", "echo");
+
+        Ended named = run(Map.of(), "sh", "-c", "uname() { echo web1; }; " + command, "billing");
+        Ended unnamed = run(Map.of(), "sh", "-c", "uname() { echo localhost.localdomain; }; " + command, "billing");
+
+        assertThat(named.status()).isZero();
+        assertThat(named.output()).contains(" web1");
+        assertThat(unnamed).isEqualTo(new Ended(1, "This host has no name of its own yet: localhost.localdomain\n"));
+    }
+
     @Test
     void coordctlReceivesTheWidthOfTheTerminal() throws Exception {
         Path terminalRecorder = InstalledTools.require("script");
