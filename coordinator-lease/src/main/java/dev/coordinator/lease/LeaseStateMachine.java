@@ -171,6 +171,11 @@ public final class LeaseStateMachine {
         return pools.find(name).map(pool -> PoolView.of(pool, time));
     }
 
+    /** Whether the name of a pool ends with a dot and {@code parent}, as {@code eu.shop} does for {@code shop}. */
+    public boolean hasPoolBelow(PoolName parent) {
+        return pools.hasPoolBelow(parent);
+    }
+
     /** History of a pool, oldest change first, with at least its last 64 grants. */
     public Optional<List<Change>> history(PoolName name) {
         return pools.find(name).map(Pool::history);

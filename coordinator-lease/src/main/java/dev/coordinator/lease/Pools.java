@@ -14,12 +14,17 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** All pools, in order of name, with the queue of their deadlines. */
 final class Pools {
 
     private final TreeMap<String, Pool> byName = new TreeMap<>();
+
+    /** Names that contain a dot, each written backwards, so that names with the same end are neighbours. */
+    private final TreeSet<String> dottedBackwards = new TreeSet<>();
+
     private final DeadlineQueue due = new DeadlineQueue();
     private final ClusterLimits clusterLimits;
     private final ClusterTime quietUntil;
@@ -40,14 +45,32 @@ final class Pools {
                 ? new LeaseState.Quiet(quietUntil, Trigger.of(ChangeCause.FIRST))
                 : LeaseState.Vacant.first(context.now());
         Pool pool = new Pool(name, leaseState);
-        byName.put(name.value(), pool);
+        add(pool);
         recordChange(context, pool, ChangeKind.POOL_CREATED);
         return pool;
     }
 
     void restore(Pool pool, ClusterTime now) {
-        byName.put(pool.name().value(), pool);
+        add(pool);
         schedule(pool, now);
+    }
+
+    private void add(Pool pool) {
+        String name = pool.name().value();
+        byName.put(name, pool);
+        if (name.contains(".")) {
+            dottedBackwards.add(backwards(name));
+        }
+    }
+
+    boolean hasPoolBelow(PoolName parent) {
+        String end = backwards("." + parent.value());
+        String next = dottedBackwards.ceiling(end);
+        return next != null && next.startsWith(end);
+    }
+
+    private static String backwards(String name) {
+        return new StringBuilder(name).reverse().toString();
     }
 
     /** Processes all pools whose deadline has passed. */
@@ -68,6 +91,7 @@ final class Pools {
         pool.removeForgottenInstances(context);
         if (pool.isRemovable()) {
             byName.remove(pool.name().value());
+            dottedBackwards.remove(backwards(pool.name().value()));
             due.remove(pool);
             recordChange(context, pool, ChangeKind.POOL_REMOVED);
         } else {

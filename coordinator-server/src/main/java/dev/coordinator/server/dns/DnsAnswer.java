@@ -2,7 +2,11 @@ package dev.coordinator.server.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Answer to a question.
@@ -15,9 +19,16 @@ record DnsAnswer(Result result, List<ResourceRecord> records) {
         records = List.copyOf(records);
     }
 
-    /** Answer for a name that exists. */
+    /** Answer for a name that exists. Equal records appear once (RFC 2181, section 5). */
     static DnsAnswer of(List<ResourceRecord> records) {
-        return new DnsAnswer(records.isEmpty() ? Result.EMPTY : Result.ANSWERED, records);
+        Set<List<Object>> seen = new HashSet<>();
+        List<ResourceRecord> distinct = new ArrayList<>();
+        for (ResourceRecord record : records) {
+            if (seen.add(List.of(record.type(), ByteBuffer.wrap(record.data())))) {
+                distinct.add(record);
+            }
+        }
+        return new DnsAnswer(distinct.isEmpty() ? Result.EMPTY : Result.ANSWERED, distinct);
     }
 
     static DnsAnswer without(Result result) {

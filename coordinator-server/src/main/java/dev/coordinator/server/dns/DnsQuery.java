@@ -80,16 +80,16 @@ record DnsQuery(
         int id = in.readUnsignedShort();
         int flags = in.readUnsignedShort();
         if ((flags & OPCODE) != 0) {
-            return Optional.of(unreadable(id, flags, Result.UNSUPPORTED));
+            return Optional.of(unreadable(id, flags, message, Result.UNSUPPORTED));
         }
         try {
             return Optional.of(parse(id, flags, in));
         } catch (Exception malformed) {
-            return Optional.of(unreadable(id, flags, Result.MALFORMED));
+            return Optional.of(unreadable(id, flags, message, Result.MALFORMED));
         }
     }
 
-    private static DnsQuery unreadable(int id, int flags, Result error) {
+    private static DnsQuery unreadable(int id, int flags, ByteBuf message, Result error) {
         return new DnsQuery(
                 id,
                 flags,
@@ -97,8 +97,36 @@ record DnsQuery(
                 "",
                 DnsRecordType.ANY,
                 DnsRecord.CLASS_NONE,
-                Optional.empty(),
+                ednsOf(message.slice()),
                 Optional.of(error));
+    }
+
+    /** An error for a query with an OPT record has one, too. Otherwise the client concludes that EDNS is the problem. */
+    private static Optional<Edns> ednsOf(ByteBuf in) {
+        try {
+            int questions = in.skipBytes(2 * Short.BYTES).readUnsignedShort();
+            int records = in.readUnsignedShort() + in.readUnsignedShort() + in.readUnsignedShort();
+            for (int i = 0; i < questions; i++) {
+                DnsQuestion unused = DnsRecordDecoder.DEFAULT.decodeQuestion(in);
+            }
+            return readEdns(in, records);
+        } catch (Exception malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Edns> readEdns(ByteBuf in, int records) throws Exception {
+        Optional<Edns> edns = Optional.empty();
+        for (int i = 0; i < records; i++) {
+            DnsRecord record = DnsRecordDecoder.DEFAULT.decodeRecord(in);
+            require(record != null);
+            ReferenceCountUtil.release(record);
+            if (record.type().equals(DnsRecordType.OPT)) {
+                require(edns.isEmpty());
+                edns = Optional.of(Edns.of(record));
+            }
+        }
+        return edns;
     }
 
     /** The decoder throws unspecified exceptions. */
@@ -110,16 +138,7 @@ record DnsQuery(
         String name = question.name().equals(".") ? "" : question.name();
         // Several questions have no defined answer (RFC 9619). Other lengths mean pointers or characters beyond ASCII.
         require(questions == 1 && bytes.length == name.length() + 1 + 4);
-        Optional<Edns> edns = Optional.empty();
-        for (int i = 0; i < records; i++) {
-            DnsRecord record = DnsRecordDecoder.DEFAULT.decodeRecord(in);
-            require(record != null);
-            ReferenceCountUtil.release(record);
-            if (record.type().equals(DnsRecordType.OPT)) {
-                require(edns.isEmpty());
-                edns = Optional.of(Edns.of(record));
-            }
-        }
+        Optional<Edns> edns = readEdns(in, records);
         return new DnsQuery(
                 id,
                 flags,
@@ -129,6 +148,11 @@ record DnsQuery(
                 question.dnsClass(),
                 edns,
                 edns.filter(extension -> extension.version() != 0).map(extension -> Result.UNSUPPORTED_EDNS));
+    }
+
+    /** Whether this is the query with which CoreDNS checks the health of a server. */
+    boolean isHealthCheck() {
+        return name.isEmpty() && type.equals(DnsRecordType.NS);
     }
 
     private static void require(boolean holds) {

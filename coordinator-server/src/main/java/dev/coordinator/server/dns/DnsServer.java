@@ -7,6 +7,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
+import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult.Authenticated;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
@@ -17,25 +18,20 @@ import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +97,10 @@ public final class DnsServer implements AutoCloseable {
             throws IOException {
         DnsServer server = new DnsServer(new DnsZone(zone, nodes), access, stateReader, meter);
         try {
-            SocketAddress address = new InetSocketAddress(listen.host(), listen.port());
-            requireBound(server.datagrams().bind(address));
+            InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
+            requireBound(new DatagramListener(
+                            server.loops, address, server::serveDatagram, () -> meter.accept(Result.MALFORMED))
+                    .bind());
             requireBound(server.connections(limits).bind(address));
             return server;
         } catch (IOException e) {
@@ -117,9 +115,8 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    private Bootstrap datagrams() {
-        ChannelFactory<Channel> socket = loops.isNative() ? EpollDatagramChannel::new : NioDatagramChannel::new;
-        return new Bootstrap().group(loops.group()).channelFactory(socket).handler(new DatagramHandler());
+    private void serveDatagram(DatagramPacket query, Consumer<ByteBuf> send) {
+        serve(query.content(), RemoteAddress.of(query.sender()), true, send);
     }
 
     private ServerBootstrap connections(LimitMeter limits) {
@@ -163,6 +160,8 @@ public final class DnsServer implements AutoCloseable {
             reply.accept(DnsAnswer.without(Result.LIMITED));
         } else if (query.error().isPresent()) {
             reply.accept(DnsAnswer.without(query.error().get()));
+        } else if (query.isHealthCheck()) {
+            answerIfHealthy(() -> reply.accept(zone.answer(query)));
         } else if (question.isEmpty()) {
             reply.accept(zone.answer(query));
         } else if (!mayRead(client, question.get().pool().value())) {
@@ -176,6 +175,26 @@ public final class DnsServer implements AutoCloseable {
                 reply.accept(answer);
             });
         }
+    }
+
+    /** CoreDNS takes any response for health, also SERVFAIL. So a node without a majority doesn't respond. */
+    private void answerIfHealthy(Runnable answer) {
+        if (pending.incrementAndGet() > MAX_PENDING) {
+            pending.decrementAndGet();
+            return;
+        }
+        stateReader.readLinearizable(LeaseStateMachine::pools, new StateReader.ReadCallback<Integer>() {
+            @Override
+            public void succeeded(long logIndex, Integer pools) {
+                pending.decrementAndGet();
+                answer.run();
+            }
+
+            @Override
+            public void failed(CommandFailure commandFailure) {
+                pending.decrementAndGet();
+            }
+        });
     }
 
     private boolean mayRead(String client, String pool) {
@@ -210,26 +229,6 @@ public final class DnsServer implements AutoCloseable {
                 }
             }
         });
-    }
-
-    /** Queries over UDP. A response that doesn't fit into the send buffer is lost, like any datagram. */
-    private final class DatagramHandler extends SimpleChannelInboundHandler<DatagramPacket> {
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket packet) {
-            InetSocketAddress client = packet.sender();
-            serve(packet.content(), RemoteAddress.of(client), true, response -> {
-                if (ctx.channel().isWritable()) {
-                    ChannelFuture unused = ctx.writeAndFlush(new DatagramPacket(response, client));
-                }
-            });
-        }
-
-        /** The socket stays open for the other clients. */
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            meter.accept(Result.MALFORMED);
-        }
     }
 
     /** Queries over one TCP connection, which may overlap (RFC 7766). */

@@ -118,8 +118,9 @@ final class DnsZone {
     }
 
     private List<ResourceRecord> apex(DnsRecordType type) {
-        if (type.equals(DnsRecordType.SOA)) {
-            return List.of(new ResourceRecord(type, TTL_SECONDS, soa));
+        // One set of records is enough for ANY (RFC 8482).
+        if (type.equals(DnsRecordType.SOA) || type.equals(DnsRecordType.ANY)) {
+            return List.of(new ResourceRecord(DnsRecordType.SOA, TTL_SECONDS, soa));
         }
         return type.equals(DnsRecordType.NS)
                 ? nodes.get().stream()

@@ -39,11 +39,12 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
      */
     record MatchingInstance(String address, long certainMillis, int maxTtlSeconds) {}
 
-    /** Reads what the answer needs; empty if the pool doesn't exist. */
+    /** Reads what the answer needs; empty if the name doesn't exist. It exists if a name below it does (RFC 8020). */
     Optional<List<MatchingInstance>> read(LeaseStateMachine machine) {
-        return isPrimary
+        Optional<List<MatchingInstance>> found = isPrimary
                 ? machine.view(pool).map(PoolQuestion::primary)
                 : machine.instances(pool, Optional.empty(), MAX_INSTANCES).map(PoolQuestion::live);
+        return found.isEmpty() && !isService && machine.hasPoolBelow(pool) ? Optional.of(List.of()) : found;
     }
 
     /** A primary that was asked to stop still holds the lease, but may give it up at any moment. */
@@ -88,10 +89,10 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
         if (isAlias) {
             return Stream.of(new ResourceRecord(DnsRecordType.CNAME, ttlSeconds, DnsZone.encode(address.host())));
         }
-        if (type.equals(DnsRecordType.SRV)) {
+        if (type.equals(DnsRecordType.SRV) || (isService && type.equals(DnsRecordType.ANY))) {
             return address.port() == 0
                     ? Stream.of()
-                    : Stream.of(new ResourceRecord(type, ttlSeconds, service(address, zone)));
+                    : Stream.of(new ResourceRecord(DnsRecordType.SRV, ttlSeconds, service(address, zone)));
         }
         return isService || address.isDomainName()
                 ? Stream.of()

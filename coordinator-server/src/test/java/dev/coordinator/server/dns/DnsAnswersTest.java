@@ -83,6 +83,13 @@ final class DnsAnswersTest {
             unknown.members.c.test            | A     | NXDOMAIN
             billing.c.test                    | A     | NXDOMAIN
             primary.c.test                    | A     | NOERROR
+            orders.primary.c.test             | A     | NOERROR
+            orders.members.c.test             | A     | NOERROR
+            rders.primary.c.test              | A     | NXDOMAIN
+            eu.primary.c.test                 | A     | NXDOMAIN
+            _http._tcp.orders.primary.c.test  | SRV   | NXDOMAIN
+            _http._tcp.billing.primary.c.test | ANY   | NOERROR, SRV 1 0 1 8080 0a000007.addr.c.test.
+            c.test                            | ANY   | NOERROR, SOA 5 c.test.
             c.test                            | A     | NOERROR
             c.test                            | NS    | NOERROR, NS 5 0a000001.addr.c.test., NS 5 n2.example.
             c.test                            | SOA   | NOERROR, SOA 5 c.test.
@@ -99,6 +106,43 @@ final class DnsAnswersTest {
         assertThat(Dig.print(ask("billing.members.c.test", "SRV")))
                 .isEqualTo("NOERROR, SRV 5 0 1 8080 0a000007.addr.c.test.,"
                         + " SRV 5 0 1 8080 20010db8000000000000000000000008.addr.c.test., SRV 5 0 1 5432 db3.example.");
+    }
+
+    @Test
+    void instancesOnOneMachineGiveOneAddress() {
+        state.checkIn("shared", "a", "10.0.0.7:1")
+                .checkIn("shared", "b", "10.0.0.7:2")
+                .checkIn("shared", "c", "10.0.0.7:2");
+
+        assertThat(Dig.print(ask("shared.members.c.test", "A"))).isEqualTo("NOERROR, A 5 10.0.0.7");
+        assertThat(Dig.response(ask("shared.members.c.test", "SRV")).count(DnsSection.ANSWER))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void nameAboveAPoolDisappearsWithThatPool() {
+        state.passSeconds(25 * 3_600);
+
+        assertThat(Dig.print(ask("eu.orders.primary.c.test", "A"))).isEqualTo("NXDOMAIN");
+        assertThat(Dig.print(ask("orders.primary.c.test", "A"))).isEqualTo("NXDOMAIN");
+    }
+
+    @Test
+    void nodeWithoutAMajorityIgnoresHealthChecks() {
+        state.failWith(Optional.of(CommandFailure.NO_LEADER));
+
+        assertThat(send(Dig.query(".", "NS"))).isEmpty();
+    }
+
+    /** Another opcode, and no question. */
+    @ParameterizedTest
+    @CsvSource({"1000, 9004", "0000, 8001"})
+    void errorForAQueryWithEdnsHasAnOptRecord(String flags, String responseFlags) {
+        String rest = "0000000000000001" + "00002904d0000000000000";
+
+        assertThat(send(HexFormat.of().parseHex("1200" + flags + rest)))
+                .map(ByteBufUtil::hexDump)
+                .containsExactly("1200" + responseFlags + rest);
     }
 
     @Test
