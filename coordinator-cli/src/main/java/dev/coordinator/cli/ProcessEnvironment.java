@@ -49,6 +49,7 @@ public final class ProcessEnvironment {
     public static Environment current() {
         return new Environment(
                 writer(new CheckedOutput()),
+                new FileOutputStream(FileDescriptor.out),
                 writer(new FileOutputStream(FileDescriptor.err)),
                 layout(),
                 System.getenv(),

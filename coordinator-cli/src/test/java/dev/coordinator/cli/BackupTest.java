@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
+import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
@@ -25,11 +26,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupTest {
 
@@ -94,6 +98,79 @@ class BackupTest {
         assertThat(cli.run("backup", "save", "--force", file.toString()).status())
                 .isZero();
         assertThat(cli.run("backup", "verify", file.toString()).status()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-", "/dev/stdout"})
+    void standardOutputReceivesOnlyTheBackup(String name) throws IOException {
+        sends(HEADER);
+        String report = cli.run("backup", "save", file.toString()).out();
+
+        Result result = cli.run("backup", "save", name);
+
+        assertThat(result.status()).isZero();
+        assertThat(cli.binaryOut()).isEqualTo(Files.readAllBytes(file));
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err())
+                .startsWith("Verified and sent to standard output.")
+                .endsWith(report.substring(report.indexOf('\n')));
+        assertThat(cli.run("backup", "save", name, "-o", "json").out()).isEmpty();
+        assertThat(cli.withTerminal(80, false).run("backup", "save", name).status())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aPipeReceivesTheBackupAndStaysAPipe() throws Exception {
+        sends(HEADER);
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Process reader = new ProcessBuilder("cat", pipe.toString())
+                .redirectOutput(file.toFile())
+                .start();
+        try {
+            assertThat(cli.run("backup", "save", "--force", pipe.toString()).status())
+                    .isZero();
+            assertThat(reader.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            reader.destroyForcibly();
+        }
+
+        assertThat(Files.isRegularFile(pipe)).isFalse();
+        assertThat(cli.run("backup", "verify", file.toString()).status()).isZero();
+    }
+
+    @Test
+    void aLinkStaysALink() throws IOException {
+        sends(HEADER);
+        Path link = Files.createSymbolicLink(folder.resolve("latest"), file.getFileName());
+
+        assertThat(cli.run("backup", "save", link.toString()).status()).isZero();
+        Files.writeString(file, "older");
+        assertThat(cli.run("backup", "save", link.toString()).status()).isEqualTo(2);
+        assertThat(cli.run("backup", "save", "--force", link.toString()).status())
+                .isZero();
+
+        assertThat(link).isSymbolicLink();
+        assertThat(cli.run("backup", "verify", file.toString()).status()).isZero();
+    }
+
+    @Test
+    void standardOutputIsNotStartedAgainWithAnotherNode() {
+        node.<SaveBackupRequest, SaveBackupResponse>streams(
+                BackupServiceGrpc.getSaveBackupMethod(), (question, answers) -> {
+                    answers.onNext(piece(BackupRecord.newBuilder().setHeader(HEADER), 0));
+                    answers.onError(FakeNode.refusal(Code.UNAVAILABLE, "this node stops"));
+                });
+        try (FakeNode other = new FakeNode()) {
+            other.<SaveBackupRequest, SaveBackupResponse>streams(
+                    BackupServiceGrpc.getSaveBackupMethod(), (question, answers) -> send(HEADER, answers));
+
+            Result result = new CliRunner().at(node, other).run("backup", "save", "-");
+
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.err()).contains("The output is incomplete");
+        }
     }
 
     @Test

@@ -49,6 +49,18 @@ class BundleTest {
     }
 
     @Test
+    void standardOutputReceivesOnlyTheBundle() throws IOException {
+        Result result = cli.run("debug", "bundle", "--out", "-");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.out()).isEmpty();
+        try (ZipFile zip = new ZipFile(
+                Files.write(folder.resolve("b.zip"), cli.binaryOut()).toFile())) {
+            assertThat(text(zip, "README.txt")).contains("doctor.txt");
+        }
+    }
+
+    @Test
     void onANodesHostTheDefaultFilesAreIncludedAndMissingOnesAreListed() throws IOException {
         Path out = folder.resolve("b.zip");
         Path config = folder.resolve("etc/coordinator/coordinator.yaml");

@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.text.TextLayout;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ public final class CliRunner {
     private final Map<String, String> environment = new HashMap<>();
     private volatile StringWriter out = new StringWriter();
     private volatile StringWriter err = new StringWriter();
+    private ByteArrayOutputStream binaryOut = new ByteArrayOutputStream();
     private TextLayout layout = TextLayout.NONE;
     private Path root = Path.of("/nonexistent");
     private Path home = root;
@@ -70,6 +72,11 @@ public final class CliRunner {
         return out.toString();
     }
 
+    /** What the last command wrote to standard output instead of a file. */
+    byte[] binaryOut() {
+        return binaryOut.toByteArray();
+    }
+
     /** Standard error of the running command so far, or of the last one. */
     String err() {
         return err.toString();
@@ -77,6 +84,7 @@ public final class CliRunner {
 
     public Result run(String... arguments) {
         out = new StringWriter();
+        binaryOut = new ByteArrayOutputStream();
         err = new StringWriter();
         int status = new Coordctl(newEnvironment()).run(arguments);
         return new Result(List.of(arguments), status, out.toString(), err.toString());
@@ -85,6 +93,7 @@ public final class CliRunner {
     private Environment newEnvironment() {
         return new Environment(
                 new PrintWriter(out),
+                binaryOut,
                 new PrintWriter(err),
                 layout,
                 environment,

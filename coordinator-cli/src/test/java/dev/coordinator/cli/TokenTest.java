@@ -129,4 +129,15 @@ final class TokenTest {
                 + HexFormat.of()
                         .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     }
+
+    @Test
+    void standardOutputReceivesOnlyTheToken() {
+        CliRunner runner = new CliRunner();
+
+        CliRunner.Result result = runner.run("token", "--out", "-");
+
+        assertThat(new String(runner.binaryOut(), StandardCharsets.US_ASCII)).matches("coord_[\\w-]{43}\n");
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).startsWith("- hash: sha256:");
+    }
 }

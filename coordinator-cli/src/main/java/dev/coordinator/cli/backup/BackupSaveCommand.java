@@ -4,6 +4,7 @@ import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordValidator;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.OutputTarget;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.connection.ClusterClient;
@@ -39,11 +40,12 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "  coordctl backup save /backups/orders-monday.backup",
+            "  coordctl backup save - | gzip >orders-monday.backup.gz",
             "  coordctl backup save --stale emergency.backup   (without a quorum)",
         })
 public final class BackupSaveCommand extends CliCommand {
 
-    @Parameters(paramLabel = "FILE", description = "The file to create.")
+    @Parameters(paramLabel = "FILE", description = "The file to create, a pipe, or - for standard output.")
     private Path file = Path.of("");
 
     @Option(names = "--force", description = "Replace the file if it exists.")
@@ -54,13 +56,17 @@ public final class BackupSaveCommand extends CliCommand {
 
     @Override
     public Integer call() {
+        OutputTarget target = new OutputTarget(context, file);
+        target.requireNoTerminal();
+        boolean streams = target.isStream();
         ProgressBar progress = new ProgressBar(context);
         try (ClusterClient cluster = context.clusterClient()) {
             // Finds a node that responds. The stream itself has no time limit.
             cluster.read(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-            VerifiedBackup saved = save(cluster, progress);
+            VerifiedBackup saved = streams ? stream(cluster, target, progress) : save(cluster, progress);
             progress.clear();
-            printResult(saved);
+            target.report(() ->
+                    printResult(saved, streams ? "Verified and sent to " + target : "Saved and verified " + file));
             return ExitStatus.OK.code();
         } catch (FileAlreadyExistsException exists) {
             context.printError(file
@@ -70,7 +76,8 @@ public final class BackupSaveCommand extends CliCommand {
             return ExitStatus.USAGE.code();
         } catch (IOException failed) {
             progress.clear();
-            BackupCommand.reportError(context, file, failed, " Nothing was saved.");
+            BackupCommand.reportError(
+                    context, file, failed, streams ? " The output is incomplete: discard it." : " Nothing was saved.");
             return ExitStatus.FAILED.code();
         } catch (RuntimeException failed) {
             progress.clear();
@@ -78,14 +85,33 @@ public final class BackupSaveCommand extends CliCommand {
         }
     }
 
+    private SaveBackupRequest request() {
+        return SaveBackupRequest.newBuilder().setConsistency(read.consistency()).build();
+    }
+
+    /** Needs no disk and little memory. In return, no other node can take over once the first record was written. */
+    private VerifiedBackup stream(ClusterClient cluster, OutputTarget target, ProgressBar progress) throws IOException {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target.openStream()))) {
+            BackupWriter writer = new BackupWriter(out, progress);
+            cluster.readStream(BackupServiceGrpc.getSaveBackupMethod(), request(), () -> {
+                if (writer.bytes > 0) {
+                    throw new UncheckedIOException(new IOException("the node stopped sending"));
+                }
+                return writer;
+            });
+            return new VerifiedBackup(file, writer.validator.requireComplete(), writer.bytes);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
     private VerifiedBackup save(ClusterClient cluster, ProgressBar progress) throws IOException {
-        SaveBackupRequest request = SaveBackupRequest.newBuilder()
-                .setConsistency(read.consistency())
-                .build();
         try (PartialFile partial = new PartialFile(file, force)) {
             context.interrupts().onInterrupt(() -> closeQuietly(partial));
             cluster.readStream(
-                    BackupServiceGrpc.getSaveBackupMethod(), request, () -> new BackupWriter(partial, progress));
+                    BackupServiceGrpc.getSaveBackupMethod(),
+                    request(),
+                    () -> new BackupWriter(partial.restart(), progress));
             partial.sync();
             VerifiedBackup whole = VerifiedBackup.verify(partial.path());
             partial.moveToTarget();
@@ -103,41 +129,42 @@ public final class BackupSaveCommand extends CliCommand {
         }
     }
 
-    private void printResult(VerifiedBackup saved) {
+    private void printResult(VerifiedBackup saved, String summary) {
         context.printResult(saved.header(), () -> {
-            context.printWrapped("Saved and verified " + file + ".");
+            context.printWrapped(summary + ".");
             context.print(saved.describe(context.zone()).lines(context.layout()));
         });
     }
 
-    /** Consumer that writes one stream to the file; discards what an earlier attempt has written. */
+    /** Consumer that validates and writes the records of one node. */
     private static final class BackupWriter implements Consumer<SaveBackupResponse> {
 
-        private final PartialFile partial;
+        /** The magic has this size, and so have length and checksum of a record together. */
+        private static final int FRAME_BYTES = 8;
+
+        private final DataOutputStream out;
         private final ProgressBar progress;
         private final RecordValidator validator = new RecordValidator();
         private long bytes;
 
-        BackupWriter(PartialFile partial, ProgressBar progress) {
-            this.partial = partial;
+        BackupWriter(DataOutputStream out, ProgressBar progress) {
+            this.out = out;
             this.progress = progress;
-            try {
-                partial.truncate();
-                RecordFraming.writeMagic(partial.out());
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            }
         }
 
         @Override
         public void accept(SaveBackupResponse piece) {
             try {
                 validator.accept(piece.getRecord());
-                RecordFraming.write(piece.getRecord(), partial.out());
+                if (bytes == 0) {
+                    RecordFraming.writeMagic(out);
+                    bytes = FRAME_BYTES;
+                }
+                RecordFraming.write(piece.getRecord(), out);
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
-            bytes += piece.getRecord().getSerializedSize();
+            bytes += FRAME_BYTES + piece.getRecord().getSerializedSize();
             progress.update(
                     (double) piece.getPoolsSent()
                             / Math.max(1, validator.header().getPools()),
@@ -159,10 +186,10 @@ public final class BackupSaveCommand extends CliCommand {
 
         /** @throws FileAlreadyExistsException when the target exists and must not be replaced */
         PartialFile(Path target, boolean overwrite) throws IOException {
-            this.target = target;
+            this.target = Files.isDirectory(target) ? target : DurableFiles.regularTarget(target);
             this.overwrite = overwrite;
             requireFreeTarget();
-            path = Files.createTempFile(directory(), target.getFileName() + ".", ".partial");
+            path = Files.createTempFile(directory(), this.target.getFileName() + ".", ".partial");
             channel = FileChannel.open(path, StandardOpenOption.WRITE);
             out = newStream();
         }
@@ -171,10 +198,15 @@ public final class BackupSaveCommand extends CliCommand {
             return new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
         }
 
-        /** Discards what was written. */
-        void truncate() throws IOException {
-            channel.truncate(0);
+        /** Discards what was written, and returns the stream for the next attempt. */
+        DataOutputStream restart() {
+            try {
+                channel.truncate(0);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
             out = newStream();
+            return out;
         }
 
         private void requireFreeTarget() throws IOException {
@@ -190,10 +222,6 @@ public final class BackupSaveCommand extends CliCommand {
 
         Path path() {
             return path;
-        }
-
-        DataOutputStream out() {
-            return out;
         }
 
         /** Flushes everything to disk. */

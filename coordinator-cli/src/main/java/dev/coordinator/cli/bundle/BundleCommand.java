@@ -2,7 +2,7 @@ package dev.coordinator.cli.bundle;
 
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.cli.command.OutputTarget;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
@@ -54,8 +54,9 @@ public final class BundleCommand extends CliCommand {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "The file to create; an existing file is never replaced. Default: coordinator-debug-TIME.zip "
-                    + "in the current directory.")
+            description =
+                    "The file to create, or - for standard output; an existing file is never replaced. Default: coordinator-debug-TIME.zip "
+                            + "in the current directory.")
     @Nullable
     private Path out;
 
@@ -78,8 +79,10 @@ public final class BundleCommand extends CliCommand {
     @Override
     public Integer call() {
         Instant now = Instant.now();
-        Path file = out == null ? Path.of("coordinator-debug-" + STAMP.format(now) + ".zip") : out;
-        if (Files.exists(file)) {
+        Path path = out == null ? Path.of("coordinator-debug-" + STAMP.format(now) + ".zip") : out;
+        OutputTarget file = new OutputTarget(context, path);
+        file.requireNoTerminal();
+        if (!file.isStream() && Files.exists(path)) {
             throw new UsageException("--out: " + file + " already exists; choose another name.");
         }
         BundleContents contents = new BundleContents();
@@ -94,17 +97,17 @@ public final class BundleCommand extends CliCommand {
         return write(file, contents, now).code();
     }
 
-    private ExitStatus write(Path file, BundleContents contents, Instant now) {
+    private ExitStatus write(OutputTarget file, BundleContents contents, Instant now) {
         try {
             byte[] zip =
                     contents.zipped("Diagnostics of a Coordinator cluster, collected by coordctl at " + now + ".", now);
-            PrivateFiles.create(file, zip);
-            context.printResult(
+            file.create(zip);
+            file.report(() -> context.printResult(
                     new JsonObjectBuilder()
                             .with("file", file.toString())
                             .with("bytes", zip.length)
                             .build(),
-                    file + ": " + Formats.count(zip.length, "byte") + ".");
+                    file + ": " + Formats.count(zip.length, "byte") + "."));
             contents.omitted().forEach(what -> context.printNotice("Not included: " + SanitizedText.of(what) + "."));
             context.printNotice("README.txt lists the content. Check the files before you send them to others.");
             return ExitStatus.OK;

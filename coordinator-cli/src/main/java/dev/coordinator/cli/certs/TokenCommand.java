@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.cli.command.OutputTarget;
 import dev.coordinator.cli.command.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +42,8 @@ public final class TokenCommand extends CliCommand {
             names = "--out",
             paramLabel = "FILE",
             order = 1,
-            description = "Write the token to this new file, readable by its owner only, instead of printing it.")
+            description = "Write the token to this new file, readable by its owner only, instead of printing it."
+                    + " With -, only the token goes to standard output.")
     @Nullable
     private Path out;
 
@@ -72,9 +73,10 @@ public final class TokenCommand extends CliCommand {
         return write(out, token);
     }
 
-    private int write(Path file, String token) {
+    private int write(Path path, String token) {
+        OutputTarget file = new OutputTarget(context, path);
         try {
-            PrivateFiles.create(file, (token + "\n").getBytes(StandardCharsets.US_ASCII));
+            file.create((token + "\n").getBytes(StandardCharsets.US_ASCII));
         } catch (FileAlreadyExistsException exists) {
             context.printError(file + " already exists. Nothing was changed.");
             return ExitStatus.FAILED.code();
@@ -82,7 +84,7 @@ public final class TokenCommand extends CliCommand {
             context.printError(file + " could not be written: " + failed.getMessage() + ".");
             return ExitStatus.FAILED.code();
         }
-        printHash("", hash(token));
+        file.report(() -> printHash("", hash(token)));
         return ExitStatus.OK.code();
     }
 

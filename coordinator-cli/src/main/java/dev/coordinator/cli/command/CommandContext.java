@@ -17,6 +17,8 @@ import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +36,7 @@ public final class CommandContext {
     private static final Duration FINAL_OUTPUT_TIMEOUT = Duration.ofSeconds(1);
 
     private final Environment environment;
+    private volatile boolean printsToStandardError;
     private final GlobalOptions options;
     private final ResolvedOptions resolved;
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -241,8 +244,24 @@ public final class CommandContext {
     }
 
     public void print(List<String> lines) {
-        lines.forEach(environment.out()::println);
-        environment.out().flush();
+        PrintWriter out = printsToStandardError ? environment.err() : environment.out();
+        lines.forEach(out::println);
+        out.flush();
+    }
+
+    /** Standard output, for a result that is no text. */
+    OutputStream binaryOut() {
+        return environment.binaryOut();
+    }
+
+    /** Runs {@code print}, whose results go to standard error. */
+    void printToStandardError(Runnable print) {
+        printsToStandardError = true;
+        try {
+            print.run();
+        } finally {
+            printsToStandardError = false;
+        }
     }
 
     /**

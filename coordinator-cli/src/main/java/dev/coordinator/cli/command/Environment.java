@@ -1,6 +1,7 @@
 package dev.coordinator.cli.command;
 
 import dev.coordinator.cli.text.TextLayout;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
  * Environment of the process: everything outside of this program that it depends on, except the cluster.
  *
  * @param out for results only
+ * @param binaryOut the stream behind {@code out}, for a result that is no text
  * @param err for everything else
  * @param layout the terminal behind {@code out}, if there is one
  * @param root root of the file system
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
  */
 public record Environment(
         PrintWriter out,
+        OutputStream binaryOut,
         PrintWriter err,
         TextLayout layout,
         Map<String, String> variables,

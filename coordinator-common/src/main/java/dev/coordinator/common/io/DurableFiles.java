@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,7 +26,31 @@ public final class DurableFiles {
     private static final String OWNER_ONLY = "rw-------";
     private static final String CHECKSUM = "crc32c=";
 
+    /** As many as Linux follows. */
+    private static final int MAX_LINKS = 40;
+
     private DurableFiles() {}
+
+    /**
+     * The file to write for a name that the user has given. Links are followed, so that they stay links, also if their
+     * target doesn't exist yet.
+     *
+     * @throws FileSystemException if it is a pipe, a device, a socket or a folder, which a new file must not replace
+     */
+    public static Path regularTarget(Path named) throws IOException {
+        if (Files.exists(named) && !Files.isRegularFile(named)) {
+            String kind = Files.isDirectory(named) ? "a folder" : "a pipe, a device or a socket";
+            throw new FileSystemException(named.toString(), null, "is " + kind + ", and not a file");
+        }
+        Path target = named;
+        for (int links = 0; Files.isSymbolicLink(target); links++) {
+            if (links == MAX_LINKS) {
+                throw new FileSystemException(named.toString(), null, "is a loop of links");
+            }
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
+        return target;
+    }
 
     /** Writes a file atomically: after a crash it has either the old or the new content. */
     public static void writeAtomically(Path file, byte[] content) throws IOException {

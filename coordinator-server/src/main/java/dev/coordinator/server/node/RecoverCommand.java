@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile;
@@ -89,8 +90,10 @@ final class RecoverCommand implements Callable<Integer> {
         LoggingSetup.apply(loaded.log());
         requireTarget();
         PrintWriter out = spec.commandLine().getOut();
+        NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         try (OfflineLogReader log = OfflineLogReader.open(ConfigurationMapper.raft(loaded))) {
             Survivor survivor = read(log, loaded);
+            user.own(loaded.node().dataDir());
             Backup backup = survivor.backup();
             printState(out, loaded, survivor);
             if (!look) {
@@ -102,6 +105,7 @@ final class RecoverCommand implements Callable<Integer> {
                 log.retire(
                         "its state was saved to the backup " + file.toAbsolutePath()
                                 + ". If no new cluster starts from it, remove the file 'retired' to use the data directory again");
+                user.own(loaded.node().dataDir());
                 printNextSteps(out);
             }
         }
@@ -113,10 +117,16 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "Name the BACKUP file, or use --look to write none.");
         }
+        if (file.toString().equals("-")) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(),
+                    "BACKUP must be a file, not standard output: it has to be on a disk before the data is retired.");
+        }
         if (!look && Files.exists(file)) {
             throw new FileAlreadyExistsException(file.toString());
         }
-        Path folder = file.toAbsolutePath().getParent();
+        Path folder =
+                look ? null : DurableFiles.regularTarget(file).toAbsolutePath().getParent();
         if (!look && (folder == null || !Files.isDirectory(folder))) {
             throw new NoSuchFileException(String.valueOf(folder));
         }

@@ -48,6 +48,19 @@ final class RecoverTest {
     }
 
     @Test
+    void theBackupGoesThroughALinkButNotToStandardOutput() throws Exception {
+        voter();
+        Path link = Files.createSymbolicLink(folder.resolve("latest"), Path.of("a.backup"));
+
+        assertThat(recover("-", "--confirm", "c1")).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(folder.resolve("data/retired")).doesNotExist();
+
+        assertThat(recover(link.toString(), "--confirm", "c1")).isEqualTo(ServerExitStatus.OK);
+        assertThat(link).isSymbolicLink();
+        assertThat(folder.resolve("a.backup")).isNotEmptyFile();
+    }
+
+    @Test
     void dataOfANodeWithoutAVoteIsRejectedUnlessForced() throws Exception {
         joining();
         Path file = folder.resolve("a.backup");

@@ -48,10 +48,11 @@ public final class BackupFile {
      *
      * @throws FileAlreadyExistsException if a file of that name exists; it is not changed
      */
-    public static void write(Path file, Backup backup) throws IOException {
-        if (Files.exists(file)) {
-            throw new FileAlreadyExistsException(file.toString());
+    public static void write(Path named, Backup backup) throws IOException {
+        if (Files.exists(named)) {
+            throw new FileAlreadyExistsException(named.toString());
         }
+        Path file = DurableFiles.regularTarget(named);
         Path folder = file.toAbsolutePath().getParent();
         Path unfinished = Files.createTempFile(folder, file.getFileName().toString(), ".partial");
         try {
