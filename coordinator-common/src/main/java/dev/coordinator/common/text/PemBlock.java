@@ -14,6 +14,7 @@ public record PemBlock(String label, String body) {
     private static final String BEGIN = "-----BEGIN ";
     private static final String DASHES = "-----";
     private static final int MAX_LABEL = 40;
+    private static final int LINE = 64;
 
     /**
      * All blocks of {@code text}, in order. Text between the blocks is ignored.
@@ -40,6 +41,13 @@ public record PemBlock(String label, String body) {
             begin = text.indexOf(BEGIN, bodyEnd + end.length());
         }
         return blocks;
+    }
+
+    /** The text of a block as openssl writes it: lines of 64 characters, each with a line feed. */
+    public static String write(String label, byte[] content) {
+        return BEGIN + label + DASHES + "\n"
+                + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(content) + "\n"
+                + DASHES + "END " + label + DASHES + "\n";
     }
 
     /** Whether reading it requires a password, in the newer or the older format of openssl. */

@@ -59,6 +59,11 @@ public final class AccessControl {
         return new AccessControl(file, clock, nanos, meter);
     }
 
+    /** The access file and the files that it names. Only for the thread that calls {@link #tick}. */
+    public List<Path> files() {
+        return policy.paths();
+    }
+
     /** Checks the files for changes. Call it about once a second, on a thread that may wait for a disk. */
     public void tick() {
         switch (policy.tick()) {

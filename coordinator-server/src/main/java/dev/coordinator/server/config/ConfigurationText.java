@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
@@ -40,6 +41,18 @@ public final class ConfigurationText {
         return settings.get(known(key)) instanceof YamlNode.Scalar scalar
                 ? Optional.of(scalar.text())
                 : Optional.empty();
+    }
+
+    /** The raft address of the node that has this id and this API address in {@code cluster.nodes}. */
+    public Optional<HostPort> raftAddress(String id, HostPort api) {
+        return Optional.ofNullable(settings.get(ConfigKeys.NODES))
+                .flatMap(
+                        value -> new NodeListFormat().parse(ConfigKeys.NODES.name(), value, new ConfigErrors(LOCATION)))
+                .stream()
+                .flatMap(list -> list.nodes().stream())
+                .filter(node -> node.id().equals(id) && node.api().equals(api))
+                .map(ClusterNode::raft)
+                .findFirst();
     }
 
     public void set(String key, Object value) {

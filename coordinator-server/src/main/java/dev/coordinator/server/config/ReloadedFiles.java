@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -79,6 +80,11 @@ public final class ReloadedFiles<T> {
         this.loaded = files.contents;
         this.lastRead = loaded;
         this.status = new ReloadStatus(clock.instant(), Optional.empty());
+    }
+
+    /** The files from which the value was made. Only for the thread that calls {@link #tick}. */
+    public List<Path> paths() {
+        return List.copyOf(loaded.keySet());
     }
 
     public T value() {

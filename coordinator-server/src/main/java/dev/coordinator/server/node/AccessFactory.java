@@ -12,6 +12,7 @@ import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -48,9 +49,14 @@ final class AccessFactory {
         return Optional.empty();
     }
 
-    /** @throws ConfigurationException if the access file can't be used, with all errors and their places */
-    static void requireFile(Path access) throws ConfigurationException {
-        open(access, new MetricsRegistry(ServerVersion.current()).access());
+    /**
+     * Checks an access file, and returns it with the files that it names.
+     *
+     * @throws ConfigurationException if it can't be used, with all errors and their places
+     */
+    static List<Path> requireFile(Path access) throws ConfigurationException {
+        return open(access, new MetricsRegistry(ServerVersion.current()).access())
+                .files();
     }
 
     private static AccessControl open(Path access, AccessMetrics metrics) throws ConfigurationException {

@@ -80,13 +80,15 @@ final class BootstrapCommand implements Callable<Integer> {
             throw new CommandException(
                     ServerExitStatus.USAGE,
                     "cluster.id: " + loaded.cluster().id() + " belongs to a restored cluster. Use this instead:"
-                            + " coordinator-server restore --config FILE BACKUP");
+                            + " coordinator-server restore --config FILE BACKUP, or configure --restore BACKUP");
         }
         check.requireNew(loaded, 0);
+        NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         DataDirectory.bootstrap(loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
         out.printf(
                 "Created the data directory of node %s of cluster %s: %s%n",
                 node, loaded.cluster().id(), loaded.node().dataDir());
+        user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }
 
     /** Check that a cluster is new, before a node gets its first data directory. */

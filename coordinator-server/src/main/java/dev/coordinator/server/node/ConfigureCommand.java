@@ -1,30 +1,31 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.cluster.HostPort;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
+import dev.coordinator.server.node.RecoverCommand.ClusterIdConfirmation;
+import dev.coordinator.server.node.Restore.RestoreOptions;
+import dev.coordinator.server.node.Restore.RestoredClusterId;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
+import dev.coordinator.server.raft.ClusterProbe;
+import dev.coordinator.server.raft.DataDirectory;
+import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
+import dev.coordinator.server.raft.RaftNodeConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -50,11 +51,13 @@ import picocli.CommandLine;
             "",
             "New node of a running cluster, before `coordctl cluster add`:",
             "  coordinator-server configure --node n4 --tls pki \\",
-            "    --cluster n4=10.0.0.4 --join --cluster-id ID"
+            "    --cluster n4=10.0.0.4 --join --cluster-id ID",
+            "",
+            "Node of a cluster that is restored from a backup:",
+            "  coordinator-server configure --node n1 --tls pki \\",
+            "    --cluster n1=10.0.0.1 --restore monday.backup --cluster-id ID"
         })
 final class ConfigureCommand implements Callable<Integer> {
-
-    private static final int CLUSTER_ID_BYTES = 16;
 
     /** The file that the systemd unit names. */
     private static final Path DEFAULT_CONFIG_FILE = Path.of("/etc/coordinator/coordinator.yaml");
@@ -79,7 +82,8 @@ final class ConfigureCommand implements Callable<Integer> {
     @CommandLine.Option(
             names = "--access",
             paramLabel = "FILE",
-            description = "Access file: who may do what. It is copied to access.yaml, beside the configuration."
+            description = "Access file: who may do what. It is copied to access.yaml, beside the configuration,"
+                    + " with its key files."
                     + " Callers with a token then need no certificate.")
     private @Nullable Path access;
 
@@ -97,11 +101,26 @@ final class ConfigureCommand implements Callable<Integer> {
     @CommandLine.Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "The same on every node. Default with --tls: derived from ca.crt and --cluster.")
+            description =
+                    "The same on every node. Default: the one that the node has; for a new node with --tls, derived"
+                            + " from ca.crt and --cluster.")
     private @Nullable String clusterId;
 
     @CommandLine.Option(names = "--join", description = "Join a running cluster instead of creating one.")
     private boolean join;
+
+    @CommandLine.Option(
+            names = "--restore",
+            paramLabel = "BACKUP",
+            description = "Start the new cluster from this backup. Needs the --cluster-id that"
+                    + " `new-cluster-id --restore BACKUP` printed.")
+    private @Nullable Path backup;
+
+    @CommandLine.Mixin
+    private RestoreOptions restoreOptions = new RestoreOptions();
+
+    @CommandLine.Mixin
+    private ClusterIdConfirmation confirmation = new ClusterIdConfirmation();
 
     @CommandLine.Option(
             names = "--config",
@@ -112,7 +131,7 @@ final class ConfigureCommand implements Callable<Integer> {
     @CommandLine.Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Data directory. Default: /var/lib/coordinator/ID.")
+            description = "Data directory. Default: that of the existing configuration, or /var/lib/coordinator/ID.")
     private @Nullable Path data;
 
     @CommandLine.Option(
@@ -126,59 +145,111 @@ final class ConfigureCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
+        requireConsistentOptions();
         Path configFile = file.toAbsolutePath();
+        ConfigurationFolder files = new ConfigurationFolder(configFile, overwrite);
         boolean replaces = Files.exists(configFile) && !isAsInstalled(configFile);
         if (replaces && !overwrite) {
             throw usage(configFile + " exists. To replace it, use --overwrite.");
         }
-        Path directory = (data == null ? Path.of("/var/lib/coordinator", node) : data).toAbsolutePath();
+        ConfigurationText text = replaces ? ConfigurationText.of(configFile) : new ConfigurationText();
+        Path directory = dataDirectory(text);
         NodeUser user = NodeUser.ofDataDirectory(directory);
         Optional<Path> given = Optional.ofNullable(tls).map(Path::toAbsolutePath);
-        if (given.isPresent()) {
-            requireCertificates(given.get());
-        }
-        List<ClusterNode> nodes = nodes();
-        Path configuration = Objects.requireNonNull(configFile.getParent());
-        Path rules = configuration.resolve("access.yaml");
-        if (access != null) {
-            AccessFactory.requireFile(access);
-            if (!overwrite && Files.exists(rules) && Files.mismatch(access, rules) >= 0) {
-                throw usage(rules + " exists, with other rules than --access. To replace it, use --overwrite.");
-            }
-        }
-        ConfigurationText text = replaces ? ConfigurationText.of(configFile) : new ConfigurationText();
-        setNode(text, directory, clusterId(nodes, given), nodes);
-        given.ifPresent(folder -> setTls(text, folder));
+        Optional<Path> certificates = given.isPresent()
+                ? Optional.of(files.addCertificates(given.get(), certificateNames(given.get())))
+                : Optional.empty();
+        List<ClusterNode> nodes = nodes(text);
+        Optional<Path> rules = access == null ? Optional.empty() : Optional.of(files.addAccessFile(access));
+        List<String> ids = possibleClusterIds(text, directory, nodes);
+        boolean moves = replaces
+                && nodes.stream()
+                        .anyMatch(each -> each.id().equals(node)
+                                && text.raftAddress(node, each.api()).isEmpty())
+                && DataDirectory.hasData(directory);
 
-        createDirectory(configuration);
-        NodeConfiguration loaded = createData(text, configFile.resolveSibling(configFile.getFileName() + ".new"));
-        user.own(directory);
-        if (given.isPresent()) {
-            Path copied = configuration.resolve("tls");
-            copyCertificates(given.get(), copied, user);
-            setTls(text, copied);
+        // The check uses the given files, because their copies are written only if it passes.
+        setNode(text, directory, ids.get(0), nodes);
+        given.ifPresent(folder -> setTls(text, folder));
+        Optional.ofNullable(access).ifPresent(source -> setAccess(text, source.toAbsolutePath()));
+        NodeConfiguration draft = files.load(text);
+        text.set("cluster.id", clusterIdOfRunningNodes(draft, requireFiles(draft), ids));
+        NodeConfiguration loaded = files.load(text);
+        PrintWriter out = spec.commandLine().getOut();
+        boolean isNew = createData(loaded, out);
+
+        certificates.ifPresent(folder -> setTls(text, folder));
+        rules.ifPresent(copy -> setAccess(text, copy));
+        files.write(text, replaces, user, out);
+        out.println("Wrote " + configFile);
+        if (moves) {
+            out.println("This node has a new address, which the cluster must learn: coordctl cluster move, or if most"
+                    + " nodes move, coordinator-server readdress --config " + configFile);
         }
-        if (access != null) {
-            byte[] content = Files.readAllBytes(access);
-            keepPrevious("access file", rules, content);
-            DurableFiles.writeAtomically(rules, content, "rw-r-----");
-            user.own(rules);
-            setAccess(text, rules);
-        }
-        byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
-        if (!replaces) {
-            DurableFiles.writeAtomically(configFile, content, "rw-r--r--");
-        } else if (keepPrevious("configuration, with its comments,", configFile, content)) {
-            rewrite(configFile, content);
-        }
-        String start = configFile.equals(DEFAULT_CONFIG_FILE)
-                ? "systemctl restart coordinator-server"
-                : "coordinator-server --config " + configFile;
-        spec.commandLine().getOut().printf("Wrote %s%nStart the node: %s%n", configFile, start);
+        out.println("Start the node: "
+                + (configFile.equals(DEFAULT_CONFIG_FILE)
+                        ? "systemctl restart coordinator-server"
+                        : "coordinator-server --config " + configFile));
         if (join) {
-            spec.commandLine().getOut().println("Then add it: " + JoinCommand.addCommand(loaded));
+            out.println(
+                    (isNew ? "Then add it: " : "If it is not in the cluster yet: ") + JoinCommand.addCommand(loaded));
         }
         return ServerExitStatus.OK;
+    }
+
+    private void requireConsistentOptions() throws CommandException {
+        if (file.toString().equals("-")) {
+            throw usage("--config must be a file, not standard output.");
+        }
+        if (backup != null && join) {
+            throw usage("--restore creates a new cluster, and --join enters a running one. Use one of them.");
+        }
+        if (backup == null && !restoreOptions.text().isEmpty()) {
+            throw usage(restoreOptions.text().strip() + " needs --restore BACKUP.");
+        }
+    }
+
+    /**
+     * The directory of {@code --data}, or else that of the existing configuration. A node that has data gets an empty
+     * directory only on request: it would forget its vote, and alone it would grant its epochs again.
+     */
+    private Path dataDirectory(ConfigurationText existing) throws IOException {
+        Path fresh = (data == null ? Path.of("/var/lib/coordinator", node) : data).toAbsolutePath();
+        Optional<String> configured = existing.find("node.data_dir");
+        if (configured.isEmpty()) {
+            return fresh;
+        }
+        Path present = Path.of(configured.get()).toAbsolutePath();
+        boolean hasData = DataDirectory.hasData(present);
+        if (!isSameNode(existing)) {
+            if (hasData && data == null) {
+                throw usage(file + " is the configuration of node "
+                        + existing.find("node.id").orElse("")
+                        + ", whose data is in " + present + ". Correct --node. To set up another node without that"
+                        + " data, add --data " + fresh + ".");
+            }
+            return fresh;
+        }
+        boolean startsAgain = join || backup != null;
+        if (data == null) {
+            if (!hasData && !startsAgain && clusterId == null) {
+                throw refusal("there is no data in " + present + ", the node.data_dir of " + file
+                        + ". Check the mount. If the data is lost, use --join or --restore. If this node has never run,"
+                        + " add --data " + present);
+            }
+            return present;
+        }
+        boolean isSameCluster = clusterId == null || existing.find("cluster.id").equals(Optional.of(clusterId));
+        if (hasData && !DataDirectory.hasData(fresh) && !startsAgain && isSameCluster) {
+            throw refusal("node " + node + " has its data in " + present + ", and " + fresh + " has none. Stop the node"
+                    + " and move the data there first, or leave out --data. To start without it, use --join, --restore"
+                    + " or a new --cluster-id");
+        }
+        return fresh;
+    }
+
+    private boolean isSameNode(ConfigurationText existing) {
+        return existing.find("node.id").map(node::equals).orElse(true);
     }
 
     private void setNode(ConfigurationText text, Path directory, String id, List<ClusterNode> nodes) {
@@ -194,7 +265,7 @@ final class ConfigureCommand implements Callable<Integer> {
         }
         if (insecure) {
             text.set("insecure", true);
-        } else {
+        } else if (tls != null) {
             text.remove("insecure");
         }
     }
@@ -220,20 +291,6 @@ final class ConfigureCommand implements Callable<Integer> {
         }
     }
 
-    /** Copies a file that is to be replaced, unless it doesn't exist or has the same content. Returns whether it did. */
-    private boolean keepPrevious(String name, Path file, byte[] content) throws IOException {
-        if (!Files.exists(file) || Arrays.equals(content, Files.readAllBytes(file))) {
-            return false;
-        }
-        Path copy = file.resolveSibling(file.getFileName() + ".old");
-        for (int number = 2; Files.exists(copy); number++) {
-            copy = file.resolveSibling(file.getFileName() + ".old" + number);
-        }
-        Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
-        spec.commandLine().getOut().printf("Copied the previous %s to %s%n", name, copy);
-        return true;
-    }
-
     /** Whether the file is still the one of the Linux packages. */
     private static boolean isAsInstalled(Path configFile) throws IOException {
         try (InputStream installed =
@@ -242,15 +299,17 @@ final class ConfigureCommand implements Callable<Integer> {
         }
     }
 
-    private void requireCertificates(Path folder) throws CommandException {
-        for (String name : List.of("ca.crt", node + ".crt", node + ".key")) {
-            if (!Files.isReadable(folder.resolve(name))) {
+    private List<String> certificateNames(Path folder) throws CommandException {
+        List<String> names = List.of("ca.crt", node + ".crt", node + ".key");
+        for (String name : names) {
+            if (!Files.isReadable(folder.resolve(name)) || !Files.isRegularFile(folder.resolve(name))) {
                 throw usage("--tls: can't read " + folder.resolve(name) + ". `coordctl certs pki` creates it.");
             }
         }
+        return names;
     }
 
-    private List<ClusterNode> nodes() throws CommandException {
+    private List<ClusterNode> nodes(ConfigurationText existing) throws CommandException {
         List<ClusterNode> nodes = new ArrayList<>();
         for (String each : cluster) {
             int sign = each.indexOf('=');
@@ -260,13 +319,21 @@ final class ConfigureCommand implements Callable<Integer> {
                     .filter(any -> sign > 0)
                     .orElseThrow(() -> usage("--cluster: must be ID=HOST or ID=HOST:PORT, not " + each));
             try {
-                nodes.add(new ClusterNode(each.substring(0, sign), new HostPort(api.host(), api.port() + 1), api));
+                String id = each.substring(0, sign);
+                HostPort raft = existing.raftAddress(id, api).orElseGet(() -> new HostPort(api.host(), api.port() + 1));
+                nodes.add(new ClusterNode(id, raft, api));
             } catch (IllegalArgumentException refused) {
                 throw usage("--cluster: " + each + ": " + refused.getMessage());
             }
         }
+        boolean isDecided = tls != null
+                || insecure
+                || existing.find("raft.tls.certificate").isPresent()
+                || existing.find("insecure")
+                        .filter(value -> !value.equalsIgnoreCase("false"))
+                        .isPresent();
         for (ClusterNode each : nodes) {
-            if (tls == null && !insecure && !each.api().isLoopback()) {
+            if (!isDecided && !each.api().isLoopback()) {
                 throw usage("--tls is missing. Other machines can connect to " + each.api()
                         + ", so nodes need certificates: `coordctl certs pki`. In an isolated network, use"
                         + " --insecure.");
@@ -275,83 +342,97 @@ final class ConfigureCommand implements Callable<Integer> {
         return nodes;
     }
 
-    /** With TLS, every node derives the same id. It is unique, because each cluster has its own authority. */
-    private String clusterId(List<ClusterNode> nodes, Optional<Path> certificates)
-            throws IOException, NoSuchAlgorithmException {
-        if (clusterId != null) {
-            return clusterId;
+    /**
+     * The id of {@code --cluster-id}, of the existing configuration or of the data directory. For a node without any,
+     * the id of a new cluster, and then the ids that a running one may have.
+     */
+    private List<String> possibleClusterIds(ConfigurationText existing, Path directory, List<ClusterNode> nodes)
+            throws IOException {
+        Optional<DirectoryIdentity> identity = DataDirectory.identityOf(directory);
+        Optional<String> known = Optional.ofNullable(clusterId)
+                .or(() -> existing.find("cluster.id").filter(id -> isSameNode(existing)))
+                .or(() -> identity.map(DirectoryIdentity::clusterId));
+        if (backup != null && known.flatMap(RestoredClusterId::parse).isEmpty()) {
+            throw usage("--restore needs the --cluster-id of the restored cluster. Create it once for all nodes:"
+                    + " coordinator-server new-cluster-id --restore " + backup + restoreOptions.text());
+        }
+        if (known.isPresent()) {
+            return List.of(known.get());
         }
         if (join) {
             throw usage("--cluster-id is missing. Use the cluster.id of the other nodes.");
         }
+        if (tls != null) {
+            return new DerivedClusterId(tls.resolve("ca.crt"), nodes).candidates();
+        }
         String random = ConfigurationLoader.newClusterId(new SecureRandom());
-        if (certificates.isEmpty()) {
-            if (nodes.size() > 1) {
-                throw usage("--cluster-id is missing. Add this on every node: --cluster-id " + random);
-            }
-            return random;
+        if (nodes.size() > 1) {
+            throw usage("--cluster-id is missing. Add this on every node: --cluster-id " + random);
         }
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        digest.update(Files.readAllBytes(certificates.get().resolve("ca.crt")));
-        nodes.stream()
-                .sorted(Comparator.comparing(ClusterNode::id))
-                .forEach(each -> digest.update((each.id() + "=" + each.api() + "\n").getBytes(StandardCharsets.UTF_8)));
-        return HexFormat.of().formatHex(digest.digest(), 0, CLUSTER_ID_BYTES);
+        return List.of(random);
     }
 
-    /** Checks the configuration, and creates the data directory with it. */
-    private NodeConfiguration createData(ConfigurationText text, Path draft) throws Exception {
-        // In the same folder as the copy, because it may name key files beside it.
-        Path rules = draft.resolveSibling("access.yaml.new");
-        try {
-            if (access != null) {
-                DurableFiles.writeAtomically(rules, Files.readAllBytes(access), "rw-------");
-                setAccess(text, rules);
-            }
-            DurableFiles.writeAtomically(draft, text.yaml().getBytes(StandardCharsets.UTF_8), "rw-------");
-            NodeConfiguration loaded = ConfigurationLoader.load(draft, System.getenv(), List.of());
-            List<String> missing = StartupChecks.requireFiles(loaded).missingNames(loaded.self());
-            if (!missing.isEmpty()) {
-                throw usage(String.join("\n", missing));
-            }
-            PrintWriter out = spec.commandLine().getOut();
-            if (join) {
-                JoinCommand.createData(loaded, out);
-            } else {
-                BootstrapCommand.createData(loaded, true, new BootstrapCommand.NewClusterCheck(), out);
-            }
-            return loaded;
-        } finally {
-            Files.deleteIfExists(draft);
-            Files.deleteIfExists(rules);
+    private static NodeTlsContexts requireFiles(NodeConfiguration draft) throws IOException {
+        NodeTlsContexts contexts = StartupChecks.requireFiles(draft);
+        List<String> missing = contexts.missingNames(draft.self());
+        if (!missing.isEmpty()) {
+            throw usage(String.join("\n", missing));
         }
+        return contexts;
     }
 
-    private void copyCertificates(Path from, Path to, NodeUser user) throws IOException {
-        createDirectory(to);
-        for (String name : List.of("ca.crt", node + ".crt", node + ".key")) {
-            byte[] content = Files.readAllBytes(from.resolve(name));
-            DurableFiles.writeAtomically(to.resolve(name), content, name.endsWith(".key") ? "rw-------" : "rw-r--r--");
-            user.own(to.resolve(name));
+    /** The id that the other nodes accept; the first one if none of them runs, or if this node has its data. */
+    private String clusterIdOfRunningNodes(NodeConfiguration draft, NodeTlsContexts contexts, List<String> ids)
+            throws IOException, InterruptedException {
+        RaftNodeConfig settings = ConfigurationMapper.raft(draft, contexts.raft());
+        if (backup != null || DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
+            return ids.get(0);
         }
+        Map<NodeId, Optional<String>> answers = new ClusterProbe(settings, 0).findClusterIds(ids);
+        Optional<String> accepted =
+                answers.values().stream().flatMap(Optional::stream).findFirst();
+        if (accepted.isEmpty() && !answers.isEmpty()) {
+            String objection =
+                    "nodes of another cluster than " + ids.get(0) + " run at the addresses of " + answers.keySet();
+            if (clusterId == null) {
+                throw refusal(objection + ". If this node belongs to them, add their cluster.id as --cluster-id, and"
+                        + " --join if it has lost its data. Otherwise stop them first");
+            }
+            spec.commandLine().getErr().println("Warning: " + objection + ". Check --cluster-id.");
+        }
+        return accepted.orElse(ids.get(0));
     }
 
-    private static void createDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    /** Creates the data directory, unless the node has it. Returns whether it did. */
+    private boolean createData(NodeConfiguration loaded, PrintWriter out) throws IOException, InterruptedException {
+        Path directory = loaded.node().dataDir();
+        Optional<DirectoryIdentity> identity = DataDirectory.identityOf(directory);
+        if (identity.isPresent()
+                && !DataDirectory.belongsTo(directory, loaded.cluster().id(), new NodeId(node))) {
+            throw refusal(directory + " has the data of node " + identity.get().node() + " of cluster "
+                    + identity.get().clusterId() + ", and not of node " + node + " of cluster "
+                    + loaded.cluster().id()
+                    + ". Correct --node or --cluster-id, or choose an empty directory with --data");
         }
+        // One of the first nodes doesn't join with its data: --join asks for a new voter.
+        boolean exists = identity.filter(found -> !join || !found.storageId().equals(StorageId.FIRST))
+                .isPresent();
+        BootstrapCommand.NewClusterCheck check = new BootstrapCommand.NewClusterCheck();
+        if (backup != null && !exists) {
+            RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out);
+        } else if (join && !exists) {
+            JoinCommand.createData(loaded, out);
+        } else {
+            BootstrapCommand.createData(loaded, true, check, out);
+        }
+        return !exists;
     }
 
     private static CommandException usage(String message) {
         return new CommandException(ServerExitStatus.USAGE, message);
     }
 
-    /** Replaces the content of an existing file atomically. Its owner and permissions stay the same. */
-    static void rewrite(Path file, byte[] content) throws IOException {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.copy(file, unfinished, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-        Files.write(unfinished, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-        DurableFiles.replace(file, unfinished);
+    private static CommandException refusal(String message) {
+        return new CommandException(ServerExitStatus.DATA_REFUSED, message);
     }
 }

@@ -50,11 +50,13 @@ final class JoinCommand implements Callable<Integer> {
 
     static void createData(NodeConfiguration loaded, PrintWriter out) throws IOException {
         String node = loaded.node().id();
+        NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         DataDirectory.join(
                 loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node), StorageId.random(new SecureRandom()));
         out.printf(
                 "Created the data directory of node %s, to join cluster %s: %s%n",
                 node, loaded.cluster().id(), loaded.node().dataDir());
+        user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }
 
     /** The command that adds this node to its cluster. */

@@ -11,8 +11,12 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.stream.Stream;
 
-/** User that runs the node. A command that root runs gives its files to that user. */
-record NodeUser(UserPrincipal user, GroupPrincipal group) {
+/**
+ * User that runs the node. A command that root runs gives its files to that user.
+ *
+ * @param existing the folder whose owner this is
+ */
+record NodeUser(UserPrincipal user, GroupPrincipal group, Path existing) {
 
     private static final String ROOT = "root";
 
@@ -23,7 +27,7 @@ record NodeUser(UserPrincipal user, GroupPrincipal group) {
             above = above.getParent();
         }
         PosixFileAttributes owner = Files.readAttributes(above, PosixFileAttributes.class);
-        return new NodeUser(owner.owner(), owner.group());
+        return new NodeUser(owner.owner(), owner.group(), above);
     }
 
     private static boolean runsAsRoot() {
@@ -47,9 +51,18 @@ record NodeUser(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    /** As {@link #own}. If the folders name no other user than root, it says what is left to do. */
+    /**
+     * As {@link #own}, and for the folders that were created above the directory. If the existing ones name no other
+     * user than root, it says what is left to do.
+     */
     void ownNewDataDirectory(Path directory, PrintWriter out) throws IOException {
-        own(directory);
+        Path created = directory.toAbsolutePath();
+        while (!created.equals(existing)
+                && created.getParent() != null
+                && !created.getParent().equals(existing)) {
+            created = created.getParent();
+        }
+        own(created);
         if (runsAsRoot() && user.getName().equals(ROOT)) {
             out.println("The new files belong to root. If the node runs as another user: chown -R USER " + directory);
         }

@@ -15,6 +15,7 @@ import dev.coordinator.server.node.ServerCommand.ConfigurationOptions;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,10 +67,27 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
         LoggingSetup.apply(loaded.log());
+        createData(
+                loaded,
+                file,
+                options,
+                check,
+                clusterIdConfirmation,
+                spec.commandLine().getOut());
+        return ServerExitStatus.OK;
+    }
+
+    static void createData(
+            NodeConfiguration loaded,
+            Path file,
+            RestoreOptions options,
+            NewClusterCheck check,
+            ClusterIdConfirmation clusterIdConfirmation,
+            PrintWriter out)
+            throws IOException, InterruptedException {
         String clusterId = loaded.cluster().id();
         Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, System.currentTimeMillis());
         StateSnapshot state = restore.state();
-        PrintWriter out = spec.commandLine().getOut();
         if (options.unsafeNow()) {
             out.println("With --unsafe-now, leases are granted as soon as the new cluster runs. If an");
             out.println("instance of the old cluster still holds a lease, two instances act as primary.");
@@ -77,12 +95,14 @@ final class RestoreCommand implements Callable<Integer> {
         }
         long index = restore.stored().backup().metadata().logIndex();
         check.requireNew(loaded, index);
+        NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded));
-        printResult(out, loaded, restore.stored().backup(), state);
-        return ServerExitStatus.OK;
+        printResult(out, loaded, restore, state);
+        user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }
 
-    private void printResult(PrintWriter out, NodeConfiguration loaded, Backup backup, StateSnapshot state) {
+    private static void printResult(PrintWriter out, NodeConfiguration loaded, Restore restore, StateSnapshot state) {
+        Backup backup = restore.stored().backup();
         String self = loaded.node().id();
         out.printf(
                 "Created the data directory of node %s of cluster %s: %s%n",
@@ -92,7 +112,7 @@ final class RestoreCommand implements Callable<Integer> {
                 backup.metadata().logIndex(), backup.metadata().clusterId(), BackupSummaryText.contents(backup));
         out.printf("The next epoch is %d.%n", state.lastEpoch() + 1);
         out.println(
-                options.unsafeNow()
+                restore.options().unsafeNow()
                         ? "Leases are granted at once."
                         : "Nothing is granted for "
                                 + Duration.ofMillis(ClusterLimits.MAX_LEASE_MILLIS)

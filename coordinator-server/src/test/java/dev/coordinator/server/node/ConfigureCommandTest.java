@@ -2,7 +2,13 @@ package dev.coordinator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.hash.Hashing;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.server.api.backup.Backup;
+import dev.coordinator.server.api.backup.Backup.BackupMetadata;
+import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.cluster.HostPort;
+import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
@@ -11,8 +17,13 @@ import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPairGenerator;
 import java.util.ArrayList;
@@ -21,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code coordinator-server configure}. */
@@ -221,7 +233,7 @@ final class ConfigureCommandTest {
 
     /** A relative path is resolved beside the copy, where the node reads it. */
     @Test
-    void keyFilesOfTheAccessFileMustBeBesideTheConfiguration() throws Exception {
+    void keyFilesOfTheAccessFileAreCopiedWithIt() throws Exception {
         byte[] key =
                 KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic().getEncoded();
         Files.writeString(
@@ -232,12 +244,21 @@ final class ConfigureCommandTest {
                 jwt: [{issuer: "https://issuer.example", audience: coordinator, keys: issuer.pem}]
                 """);
 
-        assertThat(configure("n1", "--cluster", nodes("n1"), "--access", rules.toString()))
-                .isNotZero();
+        Path below = Files.createDirectories(folder.resolve("a/b")).resolve("rules.yaml");
+        Files.writeString(below, Files.readString(rules).replace("issuer.pem", "../../issuer.pem"));
 
-        assertThat(output.toString()).contains(folder.resolve("etc-n1/issuer.pem") + " does not exist");
-        assertThat(folder.resolve("etc-n1")).isEmptyDirectory();
-        assertThat(folder.resolve("data-n1")).doesNotExist();
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--access", below.toString()))
+                .isEqualTo(ServerExitStatus.USAGE);
+        assertThat(output.toString()).contains("name it with an absolute path");
+        assertThat(folder).isDirectoryNotContaining("glob:**n1");
+
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--access", rules.toString()))
+                .as(output.toString())
+                .isZero();
+        assertThat(folder.resolve("etc-n1/issuer.pem")).hasSameBinaryContentAs(folder.resolve("issuer.pem"));
+        Files.delete(folder.resolve("issuer.pem"));
+        assertThat(CommandRun.of("check", "--config", config().toString()).status())
+                .isZero();
     }
 
     @Test
@@ -267,6 +288,198 @@ final class ConfigureCommandTest {
                 .contains("raft.tls.certificate is for");
         assertThat(folder.resolve("data-n1")).doesNotExist();
         assertThat(folder.resolve("etc-n1")).isEmptyDirectory();
+    }
+
+    @Test
+    void overwritingKeepsTheDataDirectoryAndTheClusterId() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"))).isZero();
+        NodeConfiguration before = read("n1");
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1")))
+                .as(output.toString())
+                .isZero();
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--overwrite")).isZero();
+
+        assertThat(read("n1")).isEqualTo(before);
+    }
+
+    @Test
+    void theClusterIdOutlastsAnotherAuthorityAnotherNodeAndTheConfiguration() throws Exception {
+        Path pki = certificates("one");
+        assertThat(configure("n1", "--cluster", nodes("n1", "n2"), "--tls", pki.toString()))
+                .isZero();
+        String id = read("n1").cluster().id();
+        Path second = new TestAuthority("two").writeTo(folder, "second.crt");
+        Files.writeString(pki.resolve("ca.crt"), Files.readString(second), StandardOpenOption.APPEND);
+        String[] changed = {"--cluster", nodes("n1", "n2", "n3"), "--tls", pki.toString()};
+
+        assertThat(overwrite("n1", changed)).as(output.toString()).isZero();
+        assertThat(read("n1").cluster().id()).isEqualTo(id);
+
+        Files.delete(config());
+        assertThat(configure("n1", changed)).isZero();
+        assertThat(read("n1").cluster().id()).isEqualTo(id);
+    }
+
+    @Test
+    void aNodeThatJoinedCanBeConfiguredAgain() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--join", "--cluster-id", "running"))
+                .isZero();
+        String identity = Files.readString(folder.resolve("data-n1/identity"));
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--join")).isZero();
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--http")).isZero();
+
+        assertThat(read("n1").cluster().id()).isEqualTo("running");
+        assertThat(folder.resolve("data-n1/identity")).hasContent(identity);
+    }
+
+    @Test
+    void aNodeWithDataGetsNoEmptyDirectoryByMistake() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"))).isZero();
+        String before = Files.readString(config());
+        Path other = folder.resolve("other");
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--data", other.toString()))
+                .isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--cluster-id", "typo"))
+                .isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--join")).isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(overwrite("n2", "--cluster", nodes("n2"))).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(other).doesNotExist();
+
+        Files.move(folder.resolve("data-n1"), other);
+        assertThat(overwrite("n1", "--cluster", nodes("n1")))
+                .as("not mounted")
+                .isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(config()).hasContent(before);
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--data", other.toString()))
+                .isZero();
+        assertThat(read("n1").node().dataDir()).isEqualTo(other);
+    }
+
+    @Test
+    void overwritingKeepsARaftPortAndInsecure() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--insecure")).isZero();
+        Files.writeString(config(), Files.readString(config()).replace(":" + (ports.get(0) + 1), ":9"));
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1"))).isZero();
+
+        assertThat(read("n1").self().raft().port()).isEqualTo(9);
+        assertThat(read("n1").insecure()).isTrue();
+    }
+
+    @Test
+    void theClusterIdDoesNotDependOnHowTheAuthorityWasSaved() throws Exception {
+        Path file = certificates("one").resolve("ca.crt");
+        String pem = Files.readString(file);
+        String id = new DerivedClusterId(file, List.of()).id();
+        assertThat(id).as("as released").isEqualTo(digestOf(pem));
+
+        for (String saved : List.of(
+                pem.strip(), pem.replace("\n", "\r\n"), "\uFEFF" + pem, "subject=one\n" + pem + "\n\n", pem + pem)) {
+            Files.writeString(file, saved);
+            assertThat(new DerivedClusterId(file, List.of()).id()).isEqualTo(id);
+            assertThat(new DerivedClusterId(file, List.of()).candidates())
+                    .startsWith(id)
+                    .contains(digestOf(saved), digestOf(pem.strip()));
+        }
+    }
+
+    private static String digestOf(String text) {
+        return Hashing.sha256()
+                .hashString(text, StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, 32);
+    }
+
+    @Test
+    void aRestoredNodeIsConfiguredFromItsBackup() throws Exception {
+        LeaseStateMachine machine = new LeaseStateMachine();
+        Path backup = folder.resolve("monday.backup");
+        BackupFile.write(
+                backup,
+                new Backup(
+                        new BackupMetadata(
+                                "old", new NodeId("n3"), BackupMetadata.BackupOrigin.QUORUM, 42, 3, 1, "1.2.3"),
+                        machine.snapshot()));
+        String[] options = {"--cluster", nodes("n1"), "--restore", backup.toString()};
+        assertThat(configure("n1", options)).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(output.toString()).contains("new-cluster-id --restore " + backup);
+        String id = CommandRun.newClusterId(backup);
+
+        assertThat(configure("n1", append(options, "--cluster-id", id)))
+                .as(output.toString())
+                .isZero();
+
+        assertThat(output.toString()).contains("It starts with entry 42 of cluster old");
+        assertThat(folder.resolve("data-n1/snapshot")).isNotEmptyDirectory();
+        assertThat(overwrite("n1", options)).as("can be repeated").isZero();
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--http")).isZero();
+        assertThat(read("n1").cluster().id()).isEqualTo(id);
+    }
+
+    @Test
+    void linksStayLinksAndOtherThingsThanFilesAreRejected() throws Exception {
+        Path pki = certificates("one");
+        Path real = folder.resolve("real.yaml");
+        Files.createDirectories(folder.resolve("etc-n1/tls"));
+        Files.createSymbolicLink(config(), Path.of("../real.yaml"));
+        Path key = Files.createSymbolicLink(folder.resolve("etc-n1/tls/n1.key"), pki.resolve("n1.key"));
+
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--tls", pki.toString()))
+                .isZero();
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--http")).isZero();
+
+        assertThat(List.of(config(), key)).allMatch(Files::isSymbolicLink);
+        assertThat(Files.readString(real)).contains("7402");
+        Path socket = folder.resolve("socket");
+        try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listener.bind(UnixDomainSocketAddress.of(socket));
+        }
+        for (String name : List.of("-", socket.toString(), folder.toString())) {
+            assertThat(CommandRun.of(
+                                    "configure",
+                                    "--node",
+                                    "n1",
+                                    "--cluster",
+                                    nodes("n1"),
+                                    "--config",
+                                    name,
+                                    "--overwrite")
+                            .status())
+                    .isEqualTo(ServerExitStatus.USAGE);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void rootGivesTheDataToTheOwnerOfItsFolder() throws Exception {
+        Path volume = Files.createDirectory(folder.resolve("volume"));
+        Files.setAttribute(volume, "unix:uid", 12_345);
+
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--data", volume + "/coordinator/n1"))
+                .isZero();
+
+        try (Stream<Path> all = Files.walk(volume)) {
+            assertThat(all.toList())
+                    .hasSizeGreaterThan(3)
+                    .allSatisfy(each ->
+                            assertThat(Files.getAttribute(each, "unix:uid")).isEqualTo(12_345));
+        }
+    }
+
+    private Path config() {
+        return folder.resolve("etc-n1/coordinator.yaml");
+    }
+
+    /** Writes the configuration of n1 again, without naming its data directory. */
+    private int overwrite(String node, String... options) {
+        CommandRun run = CommandRun.of(append(
+                new String[] {"configure", "--node", node, "--config", config().toString(), "--overwrite"}, options));
+        output.write(run.output());
+        return run.status();
     }
 
     private final StringWriter output = new StringWriter();
