@@ -39,7 +39,7 @@ api:
   tls:
     # Certificate of this node with its intermediates, PEM. It must name the host or address of `api` above.
 #    certificate: /etc/coordinator/tls/n1.crt
-    # Private key, PEM (PKCS#8). Only the user of the node may read it.
+    # Private key, PEM, not encrypted. Only the user of the node may read it.
 #    key: /etc/coordinator/tls/n1.key
     # Authorities of client certificates, PEM.
 #    client_ca: /etc/coordinator/tls/ca.crt

@@ -661,6 +661,22 @@ tests:
           - {labels: '{alertname="CoordinatorCertificateExpires"}', value: 1}
           - {labels: '{alertname="CoordinatorCertificateFailing"}', value: 1}
 
+  # A certificate of 24 hours: no alert until its renewal is late.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_certificate_end_timestamp_seconds{job="coordinator", instance="n1", listener="api"}'
+        values: '25200x120'
+      - series: 'coordinator_certificate_warning_timestamp_seconds{job="coordinator", instance="n1", listener="api"}'
+        values: '3600x120'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 59m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorCertificateExpires"}', value: 1}
+
   # Webhooks: one works, one lags, one has dropped events, and one has lost the oldest events of a full queue.
   - interval: 1m
     input_series:

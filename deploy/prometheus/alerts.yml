@@ -246,13 +246,17 @@ groups:
             The next start takes longer. Look for event=snapshot-not-taken, or a large raft.snapshot_entries.
 
       - alert: CoordinatorCertificateExpires
-        expr: coordinator_certificate_end_timestamp_seconds - time() < 14 * 86400
+        # A short-lived certificate counts only in the last quarter of its lifetime.
+        expr: >-
+          coordinator_certificate_end_timestamp_seconds - time() < 14 * 86400
+          unless coordinator_certificate_warning_timestamp_seconds > time()
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: a certificate of {{ $labels.listener }} ends in {{ $value | humanizeDuration }}"
           description: >-
-            When it expires, new connections fail. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
+            When it expires, new connections fail. coordctl doctor says whether it is the node's own, an intermediate or an
+            authority. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
 
       - alert: CoordinatorCertificateFailing
         expr: coordinator_certificate_failing == 1

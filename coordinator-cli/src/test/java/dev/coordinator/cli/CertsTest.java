@@ -3,18 +3,31 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.common.text.PemBlock;
+import dev.coordinator.common.text.PemFile;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An authority and its certificates, created and renewed. */
 class CertsTest {
@@ -119,6 +132,79 @@ class CertsTest {
         golden.check(0, make("--node", "n2=localhost"));
         assertThat(read("ca")).isEqualTo(authority);
         read("n2").verify(authority.getPublicKey());
+    }
+
+    @Test
+    void noCertificateOutlastsItsAuthority() throws Exception {
+        assertThat(cli.run("certs", pki().toString(), "--client", "ops", "--ca-days", "10", "--days", "5")
+                        .out())
+                .contains("valid for 5 days");
+
+        CliRunner.Result renewed = cli.run("certs", pki().toString(), "--renew");
+
+        assertThat(renewed.status()).isZero();
+        assertThat(renewed.out()).contains("when the authority ends").doesNotContain("365");
+        assertThat(first("ops.crt").getNotAfter()).isEqualTo(first("ca.crt").getNotAfter());
+    }
+
+    @Test
+    void anExpiredAuthorityIssuesNothing() throws Exception {
+        writeAuthority("EC", Instant.now().minusSeconds(60));
+
+        CliRunner.Result result = cli.run("certs", pki().toString(), "--client", "ops");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("expired at");
+        assertThat(pki().resolve("ops.key")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void theKeyOfTheAuthorityMayBeInPkcs1OrSec1(String algorithm) throws Exception {
+        writeAuthority(algorithm, Instant.now().plusSeconds(3600));
+
+        assertThat(cli.run("certs", pki().toString(), "--client", "ops").status())
+                .isZero();
+
+        first("ops.crt").verify(first("ca.crt").getPublicKey());
+        Files.copy(pki().resolve("ops.key"), pki().resolve("ca.key"), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(cli.run("certs", pki().toString(), "--renew").status())
+                .as("with another key")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void renewalWritesThroughLinks() throws Exception {
+        cli.run("certs", pki().toString(), "--client", "ops");
+        Path real = Files.move(pki().resolve("ops.key"), pki().resolveSibling("real.key"));
+        Path link = Files.createSymbolicLink(pki().resolve("ops.key"), real);
+
+        assertThat(cli.run("certs", pki().toString(), "--renew").status()).isZero();
+
+        assertThat(link).isSymbolicLink();
+        assertThat(PemFile.keyOf(Files.readString(real), List.of(first("ops.crt"))))
+                .isPresent();
+    }
+
+    private X509Certificate first(String file) throws IOException {
+        return PemFile.certificates(Files.readString(pki().resolve(file))).get(0);
+    }
+
+    /** As other tools write it: the key is in PKCS#1 or SEC1. */
+    private void writeAuthority(String algorithm, Instant end) throws Exception {
+        KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        X500Name name = new X500Name("CN=Own");
+        byte[] certificate = new JcaX509v3CertificateBuilder(
+                        name, BigInteger.ONE, Date.from(Instant.EPOCH), Date.from(end), name, keys.getPublic())
+                .build(new JcaContentSignerBuilder(PemFile.signatureAlgorithm(keys.getPublic()))
+                        .build(keys.getPrivate()))
+                .getEncoded();
+        byte[] key = PrivateKeyInfo.getInstance(keys.getPrivate().getEncoded())
+                .parsePrivateKey()
+                .toASN1Primitive()
+                .getEncoded();
+        Files.writeString(Files.createDirectories(pki()).resolve("ca.crt"), PemBlock.write("CERTIFICATE", certificate));
+        Files.writeString(pki().resolve("ca.key"), PemBlock.write(algorithm + " PRIVATE KEY", key));
     }
 
     @Test

@@ -42,7 +42,7 @@ public record CoordinatorProperties(
      * @param enabled Whether to use TLS. Any of the files also enables it.
      * @param ca Certificates of the trusted authorities. Default: those that this Java installation trusts.
      * @param certificate Client certificate, if the cluster requires one.
-     * @param key Key of the client certificate, in PKCS#8 and not encrypted.
+     * @param key Key of the client certificate, in PEM and not encrypted.
      */
     public record Tls(
             @DefaultValue("false") boolean enabled,

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.certs;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.common.text.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -33,7 +34,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** Certificate authority that issues the certificates of nodes and clients. All keys are ECDSA on P-256. */
+/** Certificate authority that issues the certificates of nodes and clients. All new keys are ECDSA on P-256. */
 record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
     /** URI in the certificate of a node, which the server requires for {@code raft.tls}. */
@@ -70,20 +71,25 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
                             Extension.subjectKeyIdentifier,
                             false,
                             new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
-            return new CertificateAuthority(signed(builder, keys.getPrivate()), keys.getPrivate());
+            return new CertificateAuthority(signed(builder, keys), keys.getPrivate());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("the authority could not be created", e);
         }
     }
 
-    Issued issue(CertificateSubject certificateSubject, Instant now, Duration valid) {
+    /** The last instant at which the authority, and so anything that it issues, is valid. */
+    Instant end() {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    Issued issue(CertificateSubject certificateSubject, Instant now, Instant end) {
         KeyPair keys = newKeys();
         try {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     certificate,
                     serial(),
                     Date.from(now.minus(BACKDATING)),
-                    Date.from(now.plus(valid)),
+                    Date.from(end),
                     new X500NameBuilder(BCStyle.INSTANCE)
                             .addRDN(BCStyle.CN, certificateSubject.name())
                             .build(),
@@ -101,7 +107,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
                             false,
                             identifiers.createSubjectKeyIdentifier(keys.getPublic()));
             builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names(certificateSubject)));
-            return new Issued(signed(builder, key), keys.getPrivate());
+            return new Issued(signed(builder, new KeyPair(certificate.getPublicKey(), key)), keys.getPrivate());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("the certificate could not be created", e);
         }
@@ -125,10 +131,11 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         return names.toArray(GeneralName[]::new);
     }
 
-    private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey by)
+    private static X509Certificate signed(X509v3CertificateBuilder builder, KeyPair by)
             throws GeneralSecurityException, OperatorCreationException {
         return new JcaX509CertificateConverter()
-                .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(by)));
+                .getCertificate(builder.build(new JcaContentSignerBuilder(PemFile.signatureAlgorithm(by.getPublic()))
+                        .build(by.getPrivate())));
     }
 
     private static KeyPair newKeys() {

@@ -3,7 +3,8 @@ package dev.coordinator.cli.certs;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.io.DurableFiles;
-import java.io.ByteArrayInputStream;
+import dev.coordinator.common.text.PemBlock;
+import dev.coordinator.common.text.PemFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,14 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,7 +31,6 @@ final class CertificateDirectory {
 
     private static final String CERTIFICATE = ".crt";
     private static final String KEY = ".key";
-    private static final int LINE = 64;
 
     private final Path path;
 
@@ -67,15 +63,24 @@ final class CertificateDirectory {
     CertificateAuthority authority() throws IOException {
         requireAuthority();
         X509Certificate certificate = read(certificate(AUTHORITY));
-        String text = TextFiles.read(key(AUTHORITY));
         try {
-            byte[] bytes = Base64.getMimeDecoder().decode(text.replaceAll("-----[A-Z ]+-----", ""));
-            PrivateKey key = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes));
-            return new CertificateAuthority(certificate, key);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    key(AUTHORITY) + " is not the private key of an authority created by this command", e);
+            return PemFile.keyOf(TextFiles.read(key(AUTHORITY)), List.of(certificate))
+                    .map(own -> new CertificateAuthority(certificate, own.key()))
+                    .orElseThrow(() -> new IOException(key(AUTHORITY)
+                            + " is not the private key of the first certificate in " + certificate(AUTHORITY)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(key(AUTHORITY) + ": " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Checks that the files of a certificate can be written.
+     *
+     * @throws IOException if one of them is a pipe, a device or a folder
+     */
+    void requireRegularFiles(String name) throws IOException {
+        DurableFiles.regularTarget(key(name));
+        DurableFiles.regularTarget(certificate(name));
     }
 
     /** Subjects of all certificates except the authority, ordered by name. */
@@ -112,10 +117,12 @@ final class CertificateDirectory {
     }
 
     private static X509Certificate read(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(file + " is not a file");
+        }
         try {
-            return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(file)));
-        } catch (GeneralSecurityException e) {
+            return PemFile.certificates(TextFiles.read(file)).get(0);
+        } catch (IllegalArgumentException e) {
             throw new IOException(file + " is not a certificate: " + e.getMessage(), e);
         }
     }
@@ -138,17 +145,12 @@ final class CertificateDirectory {
         if (!replace && has(name)) {
             throw new FileAlreadyExistsException(certificate(name).toString());
         }
-        write(key(name), pem("PRIVATE KEY", key.getEncoded()), "rw-------");
-        write(certificate(name), pem("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
+        write(key(name), PemBlock.write("PRIVATE KEY", key.getEncoded()), "rw-------");
+        write(certificate(name), PemBlock.write("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
-        DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.US_ASCII), permissions);
-    }
-
-    private static String pem(String label, byte[] bytes) {
-        return "-----BEGIN " + label + "-----\n"
-                + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END " + label
-                + "-----\n";
+        DurableFiles.writeAtomically(
+                DurableFiles.regularTarget(file), text.getBytes(StandardCharsets.US_ASCII), permissions);
     }
 }

@@ -7,6 +7,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +75,8 @@ public final class CertsCommand extends CliCommand {
             names = "--days",
             paramLabel = "N",
             order = 4,
-            description = "Validity of certificates in days. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Validity of certificates in days, at most until the authority ends. Default: ${DEFAULT-VALUE}.")
     private int days = DAYS_A_YEAR;
 
     @Option(
@@ -96,6 +99,9 @@ public final class CertsCommand extends CliCommand {
         CommonOptions.requireRange("--ca-days", authorityDays, 1, MAX_DAYS);
         if (authorityName.isBlank() || authorityName.length() > 64) {
             throw new UsageException("--ca-name must have 1 to 64 characters, and not only spaces.");
+        }
+        if (path.toString().equals("-")) {
+            throw new UsageException("DIR must be a directory, not standard output.");
         }
         CertificateDirectory directory = new CertificateDirectory(path);
         try {
@@ -153,29 +159,58 @@ public final class CertsCommand extends CliCommand {
             throws IOException, GeneralSecurityException {
         Instant now = Instant.now();
         Path authorityFile = directory.certificate(CertificateDirectory.AUTHORITY);
+        for (CertificateSubject subject : subjects) {
+            directory.requireRegularFiles(subject.name());
+        }
+        directory.requireRegularFiles(CertificateDirectory.AUTHORITY);
         directory.create();
         CertificateAuthority authority;
         if (directory.has(CertificateDirectory.AUTHORITY)) {
             authority = directory.authority();
+            requireValid(authority, authorityFile, now);
         } else {
             authority = CertificateAuthority.create(authorityName, now, Duration.ofDays(authorityDays));
             directory.write(CertificateDirectory.AUTHORITY, authority.certificate(), authority.key(), false);
             context.printUnlessJson("Authority " + authorityFile + ", valid for " + authorityDays + " days; keep "
                     + directory.key(CertificateDirectory.AUTHORITY) + " off the nodes.");
         }
+        Instant wanted = now.plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.SECONDS);
+        boolean isShortened = wanted.isAfter(authority.end());
+        Instant end = isShortened ? authority.end() : wanted;
+        String validity = isShortened ? "until " + end + ", when the authority ends" : "for " + days + " days";
         for (CertificateSubject subject : subjects) {
-            CertificateAuthority.Issued issued = authority.issue(subject, now, Duration.ofDays(days));
+            CertificateAuthority.Issued issued = authority.issue(subject, now, end);
             directory.write(subject.name(), issued.certificate(), issued.key(), renew);
             context.printUnlessJson((subject.isNode() ? "Node " : "Client ") + directory.certificate(subject.name())
-                    + (subject.hosts().isEmpty() ? "" : " for " + String.join(", ", subject.hosts())) + ", valid for "
-                    + days + " days.");
+                    + (subject.hosts().isEmpty() ? "" : " for " + String.join(", ", subject.hosts())) + ", valid "
+                    + validity + ".");
+        }
+        if (isShortened) {
+            context.printNotice("The authority ends in "
+                    + HumanDuration.rough(Duration.between(now, end).toMillis())
+                    + ", and so do these certificates. Replace it before then: see docs/operate/tls.md.");
         }
         List<Struct> created =
                 subjects.stream().map(each -> json(directory, each)).toList();
-        context.printIfJson(new JsonObjectBuilder()
+        JsonObjectBuilder result = new JsonObjectBuilder()
                 .with("authority", authorityFile.toString())
-                .with("made", created)
-                .build());
+                .with("made", created);
+        if (isShortened) {
+            result.with("shortenedTo", end.toString());
+        }
+        context.printIfJson(result.build());
+    }
+
+    private static void requireValid(CertificateAuthority authority, Path file, Instant now) throws IOException {
+        if (!now.isBefore(authority.end())) {
+            throw new IOException("the authority " + file + " expired at " + authority.end()
+                    + ". Create a new one in another directory: see docs/operate/tls.md");
+        }
+        Instant start = authority.certificate().getNotBefore().toInstant();
+        if (now.isBefore(start)) {
+            throw new IOException(
+                    "the authority " + file + " is not valid before " + start + ". Check this machine's clock");
+        }
     }
 
     private static Struct json(CertificateDirectory directory, CertificateSubject subject) {

@@ -60,7 +60,7 @@ public final class ClusterStatusCommand extends CliCommand {
                 .add("LISTENER", each -> each.certificate().getListener())
                 .add("SUBJECT", each -> each.certificate().getSubject())
                 .add("NAMES", each -> String.join(" ", each.certificate().getSubjectAltNamesList()))
-                .add("EXPIRES", each -> expiry(each.certificate().getNotAfterMs() - nowMillis))
+                .add("EXPIRES", each -> expiry(each.certificate(), nowMillis))
                 .add("LOADED", each -> loaded(each.certificate(), nowMillis))
                 .of(clusterStatus.nodes().stream()
                         .flatMap(node -> node.status().stream())
@@ -69,11 +69,12 @@ public final class ClusterStatusCommand extends CliCommand {
                         .toList());
     }
 
-    private static Cell expiry(long leftMillis) {
+    private static Cell expiry(ListenerCertificate certificate, long nowMillis) {
+        long leftMillis = CertificateExpiry.endMillis(certificate) - nowMillis;
         if (leftMillis <= 0) {
             return new Cell("expired", Style.BAD);
         }
-        boolean isSoon = leftMillis < ClusterWarnings.EXPIRY_WARNING.toMillis();
+        boolean isSoon = CertificateExpiry.isDue(certificate, nowMillis);
         return new Cell(HumanDuration.rough(leftMillis), isSoon ? Style.WARNING : Style.PLAIN);
     }
 

@@ -25,9 +25,6 @@ public final class ClusterWarnings {
     /** A wall clock that differs by more makes histories misleading. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
-    /** A certificate that expires within this time needs attention. */
-    public static final Duration EXPIRY_WARNING = Duration.ofDays(30);
-
     private final List<Warning> found = new ArrayList<>();
 
     private ClusterWarnings() {}

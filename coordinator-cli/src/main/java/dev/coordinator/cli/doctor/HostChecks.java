@@ -1,5 +1,6 @@
 package dev.coordinator.cli.doctor;
 
+import dev.coordinator.cli.cluster.CertificateExpiry;
 import dev.coordinator.cli.cluster.ClusterWarnings;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
@@ -9,6 +10,7 @@ import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Checks of the nodes' hosts: their own findings, and comparisons with this host and each other. */
@@ -57,21 +59,24 @@ final class HostChecks {
 
     /** The first certificate to expire, if no node has reported one. Nodes of older releases report none. */
     static Stream<Finding> expiry(InspectionData data) {
-        return has(data, "certificates")
-                ? Stream.empty()
-                : data
-                        .respondingNodes()
-                        .flatMap(status -> status.getCertificatesList().stream())
-                        .map(ListenerCertificate::getNotAfterMs)
-                        .min(Comparator.naturalOrder())
-                        .map(Instant::ofEpochMilli)
-                        .map(first -> first.isAfter(data.time().plus(ClusterWarnings.EXPIRY_WARNING))
-                                ? Finding.ok(Finding.CLUSTER, "no certificate expires within 30 days")
-                                : Finding.warning(
-                                        Finding.CLUSTER,
-                                        "the first certificate expires at " + first,
-                                        "coordctl cluster status"))
-                        .stream();
+        List<ListenerCertificate> all = data.respondingNodes()
+                .flatMap(status -> status.getCertificatesList().stream())
+                .toList();
+        if (all.isEmpty() || has(data, "certificates")) {
+            return Stream.empty();
+        }
+        Instant first = Instant.ofEpochMilli(
+                all.stream().mapToLong(CertificateExpiry::endMillis).min().orElseThrow());
+        if (all.stream()
+                .anyMatch(each -> CertificateExpiry.isDue(each, data.time().toEpochMilli()))) {
+            return Stream.of(Finding.warning(
+                    Finding.CLUSTER, "the first certificate expires at " + first, "coordctl cluster status"));
+        }
+        return Stream.of(Finding.ok(
+                Finding.CLUSTER,
+                first.isAfter(data.time().plus(CertificateExpiry.MAX_WARNING))
+                        ? "no certificate expires within 30 days"
+                        : "no certificate is late for its renewal; the first ends at " + first));
     }
 
     private static boolean has(InspectionData data, String check) {

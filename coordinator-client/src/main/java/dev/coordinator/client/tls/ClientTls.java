@@ -31,7 +31,7 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
      * Client certificate with its key.
      *
      * @param certificate PEM file with the certificate, followed by the intermediate certificates
-     * @param key PEM file with the key in PKCS#8, not encrypted
+     * @param key PEM file with the key in PKCS#8, PKCS#1 or SEC1, not encrypted
      */
     public record Own(Path certificate, Path key) {}
 

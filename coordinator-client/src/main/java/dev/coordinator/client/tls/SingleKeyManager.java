@@ -13,8 +13,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -95,20 +94,13 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
      */
     record KeyAndChain(List<X509Certificate> chain, PrivateKey key) {
 
-        private static final Pattern KEY = PemCertificates.block("PRIVATE KEY");
-
         static KeyAndChain read(ClientTls.Own own, String certificate, String key) {
             List<X509Certificate> chain = PemCertificates.read(own.certificate(), certificate);
-            Matcher found = KEY.matcher(key);
-            if (!found.find()) {
-                throw new IllegalArgumentException(own.key()
-                        + ": contains no unencrypted PKCS#8 key in PEM (-----BEGIN PRIVATE KEY-----). Convert it with"
-                        + " `openssl pkcs8 -topk8 -nocrypt`");
-            }
             PublicKey publicKey = chain.get(0).getPublicKey();
+            byte[] encoded = encoded(own, key, publicKey);
             try {
                 PrivateKey pair = KeyFactory.getInstance(publicKey.getAlgorithm())
-                        .generatePrivate(new PKCS8EncodedKeySpec(PemCertificates.bytes(found.group(1))));
+                        .generatePrivate(new PKCS8EncodedKeySpec(encoded));
                 if (isKeyPair(pair, publicKey)) {
                     return new KeyAndChain(chain, pair);
                 }
@@ -116,6 +108,18 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                 throw mismatch(own, ofAnotherKind);
             }
             throw mismatch(own, null);
+        }
+
+        private static byte[] encoded(ClientTls.Own own, String key, PublicKey publicKey) {
+            Optional<byte[]> encoded;
+            try {
+                encoded = PemPrivateKey.pkcs8(key, publicKey);
+            } catch (IllegalArgumentException damaged) {
+                throw mismatch(own, damaged);
+            }
+            return encoded.orElseThrow(() -> new IllegalArgumentException(own.key()
+                    + ": contains no unencrypted PKCS#8, PKCS#1 or SEC1 key in PEM (-----BEGIN PRIVATE KEY-----). Convert it with"
+                    + " `openssl pkcs8 -topk8 -nocrypt`"));
         }
 
         private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {

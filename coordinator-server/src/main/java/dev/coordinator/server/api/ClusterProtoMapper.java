@@ -11,6 +11,7 @@ import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;
 import dev.coordinator.server.signing.KeyRing.VerificationKey;
+import dev.coordinator.server.tls.CertificateEnd;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.v1.JsonWebKey;
 import dev.coordinator.v1.JsonWebKeySet;
@@ -18,6 +19,7 @@ import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeChangeKind;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Converts nodes, their changes, certificates and public keys to protobuf messages. */
 final class ClusterProtoMapper {
+
+    /** A listener may trust all authorities of the system. */
+    private static final int MAX_ISSUERS = 10;
 
     private ClusterProtoMapper() {}
 
@@ -131,6 +136,16 @@ final class ClusterProtoMapper {
                 .setNotBeforeMs(status.notBefore().toEpochMilli())
                 .setNotAfterMs(status.notAfter().toEpochMilli())
                 .setLoadedMs(status.loaded().toEpochMilli());
+        message.setWarnFromMs(Math.max(1, status.ends().get(0).warnFrom().toEpochMilli()));
+        status.ends().stream()
+                .skip(1)
+                .sorted(Comparator.comparing(CertificateEnd::warnFrom))
+                .limit(MAX_ISSUERS)
+                .forEach(end -> message.addIssuersBuilder()
+                        .setSubject(end.subject())
+                        .setTrusted(end.use() == CertificateEnd.CertificateUse.AUTHORITY)
+                        .setNotAfterMs(end.notAfter().toEpochMilli())
+                        .setWarnFromMs(end.warnFrom().toEpochMilli()));
         status.authoritiesNotAfter().ifPresent(first -> message.setAuthoritiesNotAfterMs(first.toEpochMilli()));
         status.failure()
                 .ifPresent(failure ->

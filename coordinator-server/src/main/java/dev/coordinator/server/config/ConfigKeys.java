@@ -54,7 +54,7 @@ final class ConfigKeys {
             .declare(
                     "Certificate chain of this node, PEM, for gRPC and HTTP. It must name the hosts that clients use.");
     static final ConfigKey<Path> API_TLS_KEY = ConfigKey.derived("api.tls.key", ValueFormats.file(), "none")
-            .declare("Private key of that certificate, PEM, PKCS#8, not encrypted.");
+            .declare("Private key of that certificate, PEM, not encrypted.");
     static final ConfigKey<Path> API_TLS_CLIENT_CA = ConfigKey.derived("api.tls.client_ca", ValueFormats.file(), "none")
             .declare("Authorities of client certificates, PEM.");
     static final ConfigKey<ClientAuth> API_TLS_CLIENT_AUTH = ConfigKey.of(
@@ -142,7 +142,7 @@ final class ConfigKeys {
                     "raft.tls.certificate", ValueFormats.file(), "none: no TLS")
             .declare("Certificate chain of this node with the role of a node, PEM. All nodes use TLS, or none.");
     static final ConfigKey<Path> RAFT_TLS_KEY = ConfigKey.derived("raft.tls.key", ValueFormats.file(), "none")
-            .declare("Private key of that certificate, PEM, PKCS#8, not encrypted.");
+            .declare("Private key of that certificate, PEM, not encrypted.");
     static final ConfigKey<Path> RAFT_TLS_CA = ConfigKey.derived("raft.tls.ca", ValueFormats.file(), "none")
             .declare("Authorities of the nodes' certificates, PEM.");
     static final ConfigKey<Duration> ELECTION_TIMEOUT = ConfigKey.of(

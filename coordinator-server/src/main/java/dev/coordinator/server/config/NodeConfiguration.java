@@ -64,7 +64,7 @@ public record NodeConfiguration(
      * TLS settings for clients; off without a certificate.
      *
      * @param certificate PEM, with intermediate certificates
-     * @param key PEM, PKCS#8; present if the certificate is
+     * @param key PEM; present if the certificate is
      * @param clientCa authority of client certificates; present if clients are asked for one
      */
     public record ApiTls(
@@ -186,7 +186,7 @@ public record NodeConfiguration(
      * TLS settings between nodes, which authenticate each other by certificate; off unless all three are set.
      *
      * @param certificate PEM, with intermediate certificates
-     * @param key PEM, PKCS#8
+     * @param key PEM
      * @param ca authority of the nodes' certificates
      */
     public record RaftTls(Optional<Path> certificate, Optional<Path> key, Optional<Path> ca) {

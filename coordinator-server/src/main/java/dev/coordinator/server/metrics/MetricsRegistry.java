@@ -145,6 +145,11 @@ public final class MetricsRegistry {
                 "listener",
                 () -> numbers(status.get().certificateEnds()));
         metrics.labeledGauge(
+                "coordinator_certificate_warning_timestamp_seconds",
+                "When the first of these certificates needs attention: 30 days before its end, or in the last quarter of a short lifetime.",
+                "listener",
+                () -> numbers(status.get().certificateWarnings()));
+        metrics.labeledGauge(
                 "coordinator_certificate_failing",
                 "1 while a listener's certificate files can't be used and it continues with the previous ones, else 0.",
                 "listener",
@@ -229,6 +234,7 @@ public final class MetricsRegistry {
      * @param voterReachable by voter, whether it has responded to the leader lately; empty on a node that does not lead
      * @param certificateEnds by listener, the earliest expiry among the certificates that it uses and trusts, in seconds
      *     of Unix time
+     * @param certificateWarnings by listener, from when one of these certificates needs attention, in the same unit
      * @param certificateFailures by listener, whether the present content of its files can't be used
      * @param sessions open streams of check-ins
      * @param watches open watches, over gRPC and HTTP
@@ -242,6 +248,7 @@ public final class MetricsRegistry {
             double longestWriteSeconds,
             Map<String, Boolean> voterReachable,
             Map<String, Long> certificateEnds,
+            Map<String, Long> certificateWarnings,
             Map<String, Boolean> certificateFailures,
             int sessions,
             int watches,
@@ -252,6 +259,7 @@ public final class MetricsRegistry {
         public NodeStatus {
             voterReachable = Map.copyOf(voterReachable);
             certificateEnds = Map.copyOf(certificateEnds);
+            certificateWarnings = Map.copyOf(certificateWarnings);
             certificateFailures = Map.copyOf(certificateFailures);
             connections = Map.copyOf(connections);
         }

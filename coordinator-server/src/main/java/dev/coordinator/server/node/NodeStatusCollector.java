@@ -5,6 +5,7 @@ import dev.coordinator.server.api.ClusterContext.LocalNode;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.metrics.MetricsRegistry.NodeStatus;
+import dev.coordinator.server.tls.CertificateEnd;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import java.time.Instant;
 import java.util.HashMap;
@@ -12,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Collector of this node's status for its metrics. Thread-safe; never blocks. */
 record NodeStatusCollector(NodeId self, LocalNode node, RosterHolder rosterHolder, Supplier<ApiServerLoad> load)
@@ -31,9 +32,8 @@ record NodeStatusCollector(NodeId self, LocalNode node, RosterHolder rosterHolde
                 node.disk().totalBytes(),
                 node.logWrites().max().toNanos() / NANOS_PER_SECOND,
                 reachableVoters(),
-                certificates.stream()
-                        .collect(Collectors.toMap(
-                                CertificateStatus::listener, NodeStatusCollector::earliestExpirySeconds)),
+                earliestSeconds(certificates, CertificateEnd::notAfter),
+                earliestSeconds(certificates, CertificateEnd::warnFrom),
                 certificates.stream()
                         .collect(Collectors.toMap(
                                 CertificateStatus::listener,
@@ -58,10 +58,11 @@ record NodeStatusCollector(NodeId self, LocalNode node, RosterHolder rosterHolde
         return voters;
     }
 
-    private static long earliestExpirySeconds(CertificateStatus status) {
-        return Stream.concat(Stream.of(status.notAfter()), status.authoritiesNotAfter().stream())
-                .min(Instant::compareTo)
-                .orElseThrow()
-                .getEpochSecond();
+    private static Map<String, Long> earliestSeconds(
+            List<CertificateStatus> certificates, Function<CertificateEnd, Instant> time) {
+        return certificates.stream()
+                .collect(Collectors.toMap(
+                        CertificateStatus::listener,
+                        status -> status.earliest(time).getEpochSecond()));
     }
 }

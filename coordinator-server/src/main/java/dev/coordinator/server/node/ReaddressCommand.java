@@ -47,7 +47,7 @@ final class ReaddressCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
         NodeConfiguration loaded = configuration.load(spec);
-        NodeTlsContexts tls = NodeTlsContexts.open(loaded);
+        NodeTlsContexts tls = StartupChecks.requireFiles(loaded);
         List<String> missing = tls.missingNames(loaded.self());
         if (!missing.isEmpty()) {
             throw new CommandException(ServerExitStatus.USAGE, String.join("\n", missing));

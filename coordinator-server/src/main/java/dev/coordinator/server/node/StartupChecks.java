@@ -9,6 +9,7 @@ import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
+import dev.coordinator.server.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,6 +35,10 @@ final class StartupChecks {
      */
     static NodeTlsContexts requireFiles(NodeConfiguration configuration) throws IOException {
         NodeTlsContexts tls = NodeTlsContexts.open(configuration);
+        Optional<String> distrust = tls.raft().flatMap(ListenerTls::findDistrust);
+        if (distrust.isPresent()) {
+            throw new CommandException(ServerExitStatus.USAGE, distrust.get());
+        }
         AccessFactory.rules(configuration, new MetricsRegistry(ServerVersion.current()).access());
         WebhookFactory.requireFiles(configuration);
         requireAuditFile(configuration);

@@ -17,12 +17,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
@@ -35,16 +37,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class ListenerTls {
 
-    /** A certificate that expires within this period causes a warning once a day. */
-    static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
-
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 
     private final TlsFiles sources;
     private final InstantSource clock;
     private final Map<ContextKey, ReloadingSslContext> contexts = new LinkedHashMap<>();
     private final ReloadedFiles<LoadedContexts> files;
-    private Instant lastExpiryWarning = Instant.EPOCH;
+    private final Map<CertificateEnd, Instant> lastExpiryWarnings = new HashMap<>();
 
     /** Key of the contexts of one listener. */
     private record ContextKey(boolean server, List<String> protocols) {}
@@ -106,7 +105,15 @@ public final class ListenerTls {
 
     /** The certificate in use, and whether the last change of the files was accepted. Never blocks. */
     public CertificateStatus status() {
-        return CertificateStatus.of(sources.listener(), files.value().material(), files.status());
+        return CertificateStatus.of(sources.listener(), files.value().material(), files.status(), clock.instant());
+    }
+
+    /** Why nodes with the same authorities reject this listener's certificate; empty if they accept it, or for the API. */
+    public Optional<String> findDistrust() {
+        return sources.role()
+                .flatMap(role -> files.value().material().findDistrust(clock.instant()))
+                .map(why -> sources.certificate() + ": is not issued by an authority in "
+                        + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
     }
 
     /** Whether clients that connect to this address accept the certificate. */
@@ -126,7 +133,7 @@ public final class ListenerTls {
                         context.replace(next);
                     }
                 });
-                lastExpiryWarning = Instant.EPOCH;
+                lastExpiryWarnings.clear();
                 logLoaded();
             }
             case REJECTED ->
@@ -150,19 +157,30 @@ public final class ListenerTls {
                 status.subject(),
                 status.names(),
                 status.notAfter());
+        files.value().material().leftOut().stream()
+                .limit(1)
+                .forEach(spare -> LOG.warn(
+                        "event=certificate-left-out listener={} subject=\"{}\" not-after={} why=\"it is not valid now;"
+                                + " only clients that trust a certificate below it can connect\"",
+                        status.listener(),
+                        TlsMaterial.subject(spare),
+                        spare.getNotAfter().toInstant()));
     }
 
+    /** Logs each certificate that needs attention, once a day. */
     private void warnBeforeExpiry() {
         Instant now = clock.instant();
-        CertificateStatus status = status();
-        if (now.plus(EXPIRY_WARNING_PERIOD).isAfter(status.notAfter())
-                && now.isAfter(lastExpiryWarning.plus(Duration.ofDays(1)))) {
-            lastExpiryWarning = now;
-            LOG.warn(
-                    "event=certificate-expires listener={} subject=\"{}\" not-after={}",
-                    status.listener(),
-                    status.subject(),
-                    status.notAfter());
+        for (CertificateEnd end : status().ends()) {
+            if (now.isAfter(end.warnFrom())
+                    && now.isAfter(
+                            lastExpiryWarnings.getOrDefault(end, Instant.EPOCH).plus(Duration.ofDays(1)))) {
+                lastExpiryWarnings.put(end, now);
+                LOG.warn(
+                        "event=certificate-expires listener={} subject=\"{}\" not-after={}",
+                        sources.listener(),
+                        end.subject(),
+                        end.notAfter());
+            }
         }
     }
 
@@ -302,7 +320,7 @@ public final class ListenerTls {
      * @param listener its name
      * @param names the subject alternative names, {@code DNS:n1.example}
      * @param notAfter the last instant at which it is valid
-     * @param authoritiesNotAfter the earliest expiry among the trusted authorities; empty: there are none
+     * @param ends of all certificates on which the listener depends, its own first
      * @param loaded when the certificate in use was read
      * @param failure why the present content of the files is not used; empty: it is
      */
@@ -312,11 +330,12 @@ public final class ListenerTls {
             List<String> names,
             Instant notBefore,
             Instant notAfter,
-            Optional<Instant> authoritiesNotAfter,
+            List<CertificateEnd> ends,
             Instant loaded,
             Optional<Failure> failure) {
 
-        static CertificateStatus of(String listener, TlsMaterial tlsMaterial, ReloadedFiles.ReloadStatus files) {
+        static CertificateStatus of(
+                String listener, TlsMaterial tlsMaterial, ReloadedFiles.ReloadStatus files, Instant now) {
             X509Certificate own = tlsMaterial.certificate();
             return new CertificateStatus(
                     listener,
@@ -324,11 +343,22 @@ public final class ListenerTls {
                     SubjectAlternativeNames.list(own),
                     own.getNotBefore().toInstant(),
                     own.getNotAfter().toInstant(),
-                    tlsMaterial.authorities().stream()
-                            .map(each -> each.getNotAfter().toInstant())
-                            .min(Instant::compareTo),
+                    tlsMaterial.ends(now),
                     files.loaded(),
                     files.failure());
+        }
+
+        /** The earliest expiry among the trusted authorities; empty: there are none. */
+        public Optional<Instant> authoritiesNotAfter() {
+            return ends.stream()
+                    .filter(end -> end.use() == CertificateEnd.CertificateUse.AUTHORITY)
+                    .map(CertificateEnd::notAfter)
+                    .min(Instant::compareTo);
+        }
+
+        /** The earliest of these times among all certificates. */
+        public Instant earliest(Function<CertificateEnd, Instant> time) {
+            return ends.stream().map(time).min(Instant::compareTo).orElseThrow();
         }
     }
 }

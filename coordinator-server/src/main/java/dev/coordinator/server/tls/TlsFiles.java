@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param listener its name in messages and in the node's status: {@code api}, {@code raft}
  * @param certificate PEM; the listener's own certificate, then the intermediate ones
- * @param key PEM, PKCS#8, not encrypted
+ * @param key PEM, not encrypted
  * @param authorities the trusted authorities, PEM; may contain several, for the transition from one to the next
  * @param role that both sides must have, as a URI in the subject alternative names; empty: none
  */

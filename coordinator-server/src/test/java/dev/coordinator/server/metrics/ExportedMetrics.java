@@ -77,6 +77,7 @@ final class ExportedMetrics {
                         1,
                         Map.of("n2", true),
                         Map.of("api", 1L),
+                        Map.of("api", 1L),
                         Map.of("api", true),
                         1,
                         1,

@@ -38,6 +38,7 @@ final class MetricsRegistryTest {
             0.25,
             Map.of("n2", true, "n3", false),
             Map.of("api", 1_800_000_000L),
+            Map.of("api", 1_800_000_000L),
             Map.of("api", true),
             4,
             5,

@@ -470,6 +470,23 @@ final class ConfigureCommandTest {
         }
     }
 
+    @Test
+    void certificateOfAnotherAuthorityIsRejected() throws Exception {
+        Path pki = certificates("one");
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--tls", pki.toString()))
+                .isZero();
+        new TestAuthority("one").writeTo(pki, "ca.crt");
+        new TestAuthority("one").writeTo(folder.resolve("etc-n1/tls"), "ca.crt");
+
+        assertThat(configure("n2", "--cluster", nodes("n2"), "--tls", pki.toString()))
+                .isEqualTo(ServerExitStatus.USAGE);
+        CommandRun check = CommandRun.of("check", "--config", config().toString());
+
+        assertThat(folder.resolve("data-n2")).doesNotExist();
+        assertThat(check.status()).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(check.err()).contains("is not issued by an authority in raft.tls.ca");
+    }
+
     private Path config() {
         return folder.resolve("etc-n1/coordinator.yaml");
     }

@@ -1,19 +1,17 @@
 package dev.coordinator.server.tls;
 
-import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.common.text.PemFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
-import dev.coordinator.server.tls.TlsMaterial.PemParser;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Fuzz target for certificates and private keys in PEM. */
 public final class PemTarget implements FuzzTarget {
 
-    private static final ConfiguredFile FILE = new ConfiguredFile("api.tls.certificate", Path.of("f"));
+    private static final List<X509Certificate> CERTIFICATES =
+            PemFile.certificates(new TestAuthority("a").certificate());
 
     /** PEM header and footer, kept out of the seed files so that these don't look like private keys. */
     private static final String BEGIN = "-----BEGIN PRIVATE KEY-----\n";
@@ -24,20 +22,16 @@ public final class PemTarget implements FuzzTarget {
     public boolean accepts(byte[] input) {
         String text = new String(input, StandardCharsets.US_ASCII);
         String key = text.startsWith(BEGIN) ? text : BEGIN + text + END;
-        boolean isKey = accepts(() -> PemParser.parsePrivateKey(FILE, key, Set.of("EC")));
-        return accepts(() -> PemParser.parseCertificates(FILE, text)) || isKey;
+        boolean isPkcs8 = accepts(() -> PemFile.keyOf(key, CERTIFICATES));
+        boolean isSec1 = accepts(() -> PemFile.keyOf(key.replace("PRIVATE KEY", "EC PRIVATE KEY"), CERTIFICATES));
+        return accepts(() -> PemFile.certificates(text)) || isPkcs8 || isSec1;
     }
 
-    @FunctionalInterface
-    private interface Reader {
-        Object read() throws ConfigurationException;
-    }
-
-    private static boolean accepts(Reader reader) {
+    private static boolean accepts(Runnable reader) {
         try {
-            reader.read();
+            reader.run();
             return true;
-        } catch (ConfigurationException refused) {
+        } catch (IllegalArgumentException refused) {
             return false;
         }
     }

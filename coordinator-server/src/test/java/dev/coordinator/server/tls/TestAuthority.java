@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -55,6 +56,11 @@ public final class TestAuthority {
     /** Intermediate authority with a certificate from this one. */
     TestAuthority intermediate(String common) {
         return new TestAuthority(common, this);
+    }
+
+    /** Another certificate for the name and key of this authority, which may be its own issuer. */
+    String certifiedBy(TestAuthority issuer, Instant from, Instant to) {
+        return pem("CERTIFICATE", issuer.signed(issuer.builder(name, keys, from, to), true, List.of()));
     }
 
     /** Writes its own certificate to a file. */
@@ -129,6 +135,15 @@ public final class TestAuthority {
 
         String key() {
             return pem("PRIVATE KEY", own.getPrivate().getEncoded());
+        }
+
+        /** The key in PKCS#1 or SEC1. */
+        String traditionalKey() throws IOException {
+            byte[] bare = PrivateKeyInfo.getInstance(own.getPrivate().getEncoded())
+                    .parsePrivateKey()
+                    .toASN1Primitive()
+                    .getEncoded();
+            return pem(own.getPrivate().getAlgorithm() + " PRIVATE KEY", bare);
         }
 
         /** Writes {@code file.crt} and {@code file.key}. */

@@ -2,7 +2,9 @@ package dev.coordinator.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
@@ -137,6 +139,27 @@ final class TlsMaterialTest {
         assertThat(read().key().getAlgorithm()).isEqualTo("RSA");
     }
 
+    /** As cert-manager, Vault and {@code openssl ecparam} write them. The client has a reader of its own. */
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void keysInPkcs1AndSec1AreRead(String algorithm) throws IOException {
+        TestAuthority.Leaf leaf = algorithm.equals("RSA") ? authority.node("n1").rsa() : authority.node("n1");
+        leaf.writeTo(folder, "n1");
+        String parameters = TestAuthority.pem("EC PARAMETERS", new byte[] {6, 1, 0});
+        Files.writeString(file("n1.key"), (parameters + leaf.traditionalKey()).replace("\n", "\r\n"));
+
+        assertThat(Files.readString(file("n1.key"))).contains("BEGIN " + algorithm + " PRIVATE KEY");
+        assertThat(read().key().getAlgorithm()).isEqualTo(algorithm);
+        ClientTls client = ClientTls.trusting(file("ca.crt")).showing(file("n1.crt"), file("n1.key"));
+        assertThat(client.credentials()).isNotNull();
+
+        Files.writeString(
+                file("n1.key"),
+                (algorithm.equals("RSA") ? authority.node("n2").rsa() : authority.node("n2")).traditionalKey());
+        assertRejected("raft.tls.key: " + file("n1.key") + ": is not the key of the certificate");
+        assertThatThrownBy(client::credentials).hasMessageContaining("doesn't belong to the certificate");
+    }
+
     @Test
     void missingFileIsNamed() {
         authority.node("n1").writeTo(folder, "n1");
@@ -148,8 +171,9 @@ final class TlsMaterialTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        RSA PRIVATE KEY       | is a key in the older format "RSA PRIVATE KEY"; convert it to PKCS#8
-        EC PRIVATE KEY        | is a key in the older format "EC PRIVATE KEY"; convert it to PKCS#8
+        RSA PRIVATE KEY       | is not a key for the certificate, whose algorithm is EC
+        EC PRIVATE KEY        | is not a key for the certificate, whose algorithm is EC
+        OPENSSH PRIVATE KEY   | is a key in the format "OPENSSH PRIVATE KEY", which is not supported; convert it
         ENCRYPTED PRIVATE KEY | is encrypted, and a server can't ask for its password
         CERTIFICATE           | contains no key; it must be PEM, PKCS#8
         PRIVATE KEY           | is not a key for the certificate, whose algorithm is EC

@@ -5,6 +5,7 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.DurationText;
 import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.IssuerCertificate;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.Node;
@@ -12,7 +13,6 @@ import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponseOrBuilder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +25,6 @@ public final class NodeFindings {
     private static final long MAX_LAG = 10_000;
 
     private static final int MIN_FREE_PERCENT = 10;
-
-    private static final long EXPIRY_WARNING_MILLIS = Duration.ofDays(30).toMillis();
 
     /**
      * A solid-state disk needs a few milliseconds at most, a hard disk some tens. A disk that needs this long is
@@ -209,13 +207,20 @@ public final class NodeFindings {
         checkExpiry(
                 "its " + listener + " certificate",
                 certificate.getNotAfterMs(),
-                "coordctl certs DIR --renew, then replace the files of " + certificate.getSubject());
-        if (certificate.getAuthoritiesNotAfterMs() > 0) {
+                certificate.getWarnFromMs(),
+                "renew it with the tool that issued it, such as coordctl certs DIR --renew, then replace the files of "
+                        + certificate.getSubject());
+        for (IssuerCertificate issuer : certificate.getIssuersList()) {
             checkExpiry(
-                    "a CA that its " + listener + " listener trusts",
-                    certificate.getAuthoritiesNotAfterMs(),
-                    "create a new CA in a new DIR (--renew keeps the old one) and trust both for a while: see"
-                            + " docs/operate/tls.md");
+                    issuer.getTrusted()
+                            ? "the CA " + issuer.getSubject() + ", which its " + listener + " listener trusts,"
+                            : "the intermediate " + issuer.getSubject() + " in its " + listener + " certificate chain",
+                    issuer.getNotAfterMs(),
+                    issuer.getWarnFromMs(),
+                    issuer.getTrusted()
+                            ? "remove it if it is unused; otherwise create a new CA and trust both for a while: see"
+                                    + " docs/operate/tls.md"
+                            : "get a new chain from the issuer, and replace " + listener + ".tls.certificate");
         }
         if (certificate.getReloadFailedMs() > 0) {
             warn(
@@ -227,12 +232,12 @@ public final class NodeFindings {
         }
     }
 
-    private void checkExpiry(String what, long notAfterMillis, String remedy) {
+    private void checkExpiry(String what, long notAfterMillis, long warnFromMillis, String remedy) {
         long left = notAfterMillis - status.getWallTimeMs();
         String end = ChangeText.time(notAfterMillis);
         if (left <= 0) {
             problem("certificates", self, what + " expired at " + end + "; new connections fail", remedy);
-        } else if (left < EXPIRY_WARNING_MILLIS) {
+        } else if (status.getWallTimeMs() > warnFromMillis) {
             warn("certificates", self, what + " expires in " + DurationText.rough(left) + ", at " + end, remedy);
         }
     }

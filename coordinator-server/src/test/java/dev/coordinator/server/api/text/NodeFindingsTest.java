@@ -87,13 +87,34 @@ final class NodeFindingsTest {
         ListenerCertificate.Builder certificate =
                 ListenerCertificate.newBuilder().setListener("api");
 
-        assertFindings(status().addCertificates(certificate.setNotAfterMs(NOW + 30 * DAY)));
+        assertFindings(status().addCertificates(
+                        certificate.setNotAfterMs(NOW + 30 * DAY).setWarnFromMs(NOW)));
         assertFindings(
-                status().addCertificates(certificate.setNotAfterMs(NOW + 2 * DAY)),
+                status().addCertificates(
+                                certificate.setNotAfterMs(NOW + 2 * DAY).setWarnFromMs(NOW - 28 * DAY)),
                 "WARNING certificates n1: its api certificate expires in 2d, at 2026-03-03T12:00:00Z");
         assertFindings(
                 status().addCertificates(certificate.setNotAfterMs(NOW)),
                 "PROBLEM certificates n1: its api certificate expired at 2026-03-01T12:00:00Z; new connections fail");
+    }
+
+    @Test
+    void anIntermediateThatEndsFirstIsReportedAndAShortLivedCertificateIsNot() {
+        ListenerCertificate.Builder certificate = ListenerCertificate.newBuilder()
+                .setListener("api")
+                .setNotAfterMs(NOW + DAY)
+                .setWarnFromMs(NOW + DAY * 3 / 4);
+        assertFindings(status().addCertificates(certificate));
+
+        certificate
+                .addIssuersBuilder()
+                .setSubject("CN=Middle")
+                .setNotAfterMs(NOW + 3 * DAY)
+                .setWarnFromMs(NOW - DAY);
+        assertFindings(
+                status().addCertificates(certificate),
+                "WARNING certificates n1: the intermediate CN=Middle in its api certificate chain expires in 3d, at"
+                        + " 2026-03-04T12:00:00Z");
     }
 
     @ParameterizedTest

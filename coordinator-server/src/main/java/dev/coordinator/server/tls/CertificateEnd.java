@@ -1,0 +1,38 @@
+package dev.coordinator.server.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Validity of one certificate on which a listener depends. */
+public record CertificateEnd(CertificateUse use, String subject, Instant notBefore, Instant notAfter) {
+
+    private static final Duration MAX_WARNING = Duration.ofDays(30);
+
+    /** Tools renew a certificate when a half or a third of its lifetime is left. So at a quarter they are late. */
+    private static final int LIFETIME_PER_WARNING = 4;
+
+    /** Why a listener depends on a certificate. */
+    public enum CertificateUse {
+        /** It is the listener's own. */
+        OWN,
+        /** It is in the chain that the listener sends. */
+        INTERMEDIATE,
+        /** The listener trusts it. */
+        AUTHORITY
+    }
+
+    static CertificateEnd of(CertificateUse use, X509Certificate certificate) {
+        return new CertificateEnd(
+                use,
+                TlsMaterial.subject(certificate),
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+    }
+
+    /** From when it needs attention: 30 days before its end, but not before the last quarter of its lifetime. */
+    public Instant warnFrom() {
+        Duration share = Duration.between(notBefore, notAfter).dividedBy(LIFETIME_PER_WARNING);
+        return notAfter.minus(share.compareTo(MAX_WARNING) < 0 ? share : MAX_WARNING);
+    }
+}
