@@ -26,6 +26,11 @@ incarnation=$(($(od -An -N7 -tu8 /dev/urandom) + 1)) # identifies this process
 seq=0 nonce=0
 holding= # epoch of the lease; 0: no lease; empty: unknown
 valid_until=0
+renew_by=0 # when the next renewal must be confirmed
+interval=0 # between check-ins, by the last response
+max_wait=16000 short_until=0 # of long polls; shorter for an hour after a proxy has ended one
+cuts=0     # long polls in a row that ended early without a response
+prompt=    # set if the next response must not be delayed
 role=     # last logged role
 failures= # failures logged since the last response
 leaving=
@@ -53,7 +58,7 @@ read_clock() { # $1: minimum of milliseconds since the last call, measured by a 
     read -r up _ </proc/uptime
     up=$((10#${up%.*} * 1000 + 10#${up#*.} * 10))
     passed=$((up - ${seen:-up})) seen=$up
-    ((passed >= 0 && passed >= ${1:-0} - 20)) || passed=${1:-0}
+    ((passed > 0 && passed >= ${1:-0} - 20)) || passed=${1:-0}
     now=$((now + passed))
 }
 
@@ -110,18 +115,30 @@ post() {
 }
 
 check_in() { # sets $after, the milliseconds until the next check-in
-    local patience=20000 wait='' said sent answered reason epoch valid
+    local patience=20000 wait=0 query='' said sent answered reason epoch valid
     guard
     sent=$now # before the request is built, because the lease starts here
     seq=$((seq + 1)) # for every attempt, also a retry
     # Leaves a primary time to try another node before its lease ends.
     is_primary && patience=$(((valid_until - sent) / 2 < patience ? (valid_until - sent) / 2 : patience))
     patience=$((patience > 50 ? patience : 50))
-    [[ -n $holding ]] && wait="?wait=$((patience * 8 / 10))ms"
+    ((now < short_until)) || max_wait=16000
+    [[ -z $holding || -n $prompt ]] || wait=$((patience * 8 / 10 < max_wait ? patience * 8 / 10 : max_wait))
+    # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
+    is_primary && wait=$((renew_by - sent < wait ? renew_by - sent : wait))
+    ((wait < 100)) || query="?wait=${wait}ms"
     said="{\"incarnation\":\"$incarnation\",\"seq\":\"$seq\",\"nonce\":\"$nonce\"${holding:+,\"holdingEpoch\":\"$holding\"}}"
-    post ":checkIn$wait" "$patience" "$said"
-    nonce=0
-    if [[ $status != 200 ]]; then
+    post ":checkIn$query" "$patience" "$said"
+    nonce=0 prompt=
+    if [[ $status == 400 && -z $role ]] && grep -q '"INVALID_FIELD"' "$response"; then
+        log "the cluster can never accept this instance: $(jq -r .message "$response")"
+        exit 2
+    elif [[ $status =~ ^(000|502|504)$ ]] && ((wait > 1000 && now - sent >= 1000 && now - sent < wait + 1000)) &&
+        [[ -z $leaving ]] && ((++cuts > 1 || 10#$status == 504)); then # a node that fails looks the same, but only once
+        max_wait=$((wait > 2000 ? wait / 2 : 1000)) short_until=$((now + 3600000)) cuts=0 prompt=1 after=0
+        log "a request to ${urls[0]} was ended after $(((now - sent) / 1000)) s; long polls now last $((max_wait / 1000)) s"
+        return
+    elif [[ $status != 200 ]]; then
         missed
         return
     fi
@@ -132,7 +149,8 @@ check_in() { # sets $after, the milliseconds until the next check-in
         missed
         return
     fi
-    missing=0
+    missing=0 interval=$((now - sent + after))
+    ((wait < 100 || now - sent < wait - 20)) || cuts=0
     [[ -z $failures ]] || log "${urls[0]} responds"
     failures=
     [[ $answered == "$role" ]] || log "${answered#ROLE_} (${reason#ROLE_REASON_})"
@@ -150,7 +168,10 @@ check_in() { # sets $after, the milliseconds until the next check-in
             after=0 # the lease has ended already, or this instance is leaving
             return
         fi
-        valid_until=$((sent + valid))
+        valid_until=$((sent + valid)) renew_by=$((now + after))
+        # The next renewal is a long poll that ends when the interval does.
+        wait=$((interval / 2 < max_wait ? interval / 2 : max_wait))
+        ((wait < 100)) || after=$((after - wait))
         [[ $epoch == "$holding" ]] || { holding=$epoch && begin_work "$epoch"; }
     elif is_primary; then # DRAINING: must stop; any other role: the lease has ended
         stop
@@ -162,12 +183,23 @@ check_in() { # sets $after, the milliseconds until the next check-in
     fi
 }
 
+without_tags() { # of the page of a proxy
+    head -c 2000 | tr -s '\r\n\t ' ' ' | sed -E 's/.*<(title|h1)>([^<]*).*/\2/' | head -c 300
+}
+
 missing=0
 missed() {
     local url=${urls[0]} why
     urls=("${urls[@]:1}" "$url") # the next node
     missing=$((missing < 6 ? missing + 1 : 6))
-    after=$((50 * 2 ** missing + RANDOM % 100))
+    after=$((50 * 2 ** missing + RANDOM % 100)) prompt=1
+    # The clients of a failed node don't arrive at the next one at once. Primaries come first.
+    local unit=$((interval / 15 < 1000 ? interval / 15 + 1 : 1000))
+    if ((missing == 1)) && is_primary; then
+        after=$((after + RANDOM % unit))
+    elif ((missing == 1)); then
+        after=$((after + unit + RANDOM % (4 * unit)))
+    fi
     case $status in
         000 | a\ response* | 408 | 500 | 504) ;;
         429 | 503)
@@ -177,12 +209,13 @@ missed() {
             ;;
         *) after=5000 ;; # needs a correction by the operator
     esac
+    ! is_primary || ((after <= (valid_until - now) / 8)) || after=$(((valid_until - now) / 8 + 25))
     if [[ -z $leaving && $failures != *" $url $status "* ]]; then
         failures+=" $url $status "
         case $status in
             000) why=$(head -n 1 "$response.error") ;;
             a\ response*) why=$status ;;
-            *) why="$status: $(jq -r '.message // tostring' "$response" 2>/dev/null || head -c 300 "$response")" ;;
+            *) why="$status: $(jq -r '.message // tostring' "$response" 2>/dev/null || without_tags <"$response")" ;;
         esac
         log "no check-in at $url: ${why:-timeout}"
     fi

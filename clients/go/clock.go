@@ -29,16 +29,16 @@ func newLeaseClock(monotonic, uptime func() time.Duration) *leaseClock {
 func (c *leaseClock) now() time.Duration {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	monotonic := c.monotonic()
-	ahead := c.uptime() - monotonic
-	if ahead-c.ahead > noise {
-		c.suspended += ahead - c.ahead
-		c.ahead = ahead
+	// The goroutine may be paused between two readings. The monotonic clock has already counted that.
+	before, uptime, after := c.monotonic(), c.uptime(), c.monotonic()
+	if uptime-after-c.ahead > noise {
+		c.suspended += uptime - after - c.ahead
+		c.ahead = uptime - after
 	}
-	if ahead < c.ahead {
-		c.ahead = ahead
+	if uptime-before < c.ahead {
+		c.ahead = uptime - before
 	}
-	return monotonic + c.suspended
+	return after + c.suspended
 }
 
 var started = time.Now()

@@ -48,7 +48,7 @@ type step struct {
 	Works      *uint64
 	Over, Only string
 
-	Stopped, Leave                           bool
+	Stopped, Leave, Hold                     bool
 	Within, Pass, Silent, Suspend, SetUptime float64
 	For                                      float64
 	To, AtMost                               int
@@ -168,6 +168,8 @@ func (r *scriptedRun) check(s step) error {
 		if *s.Works == 0 && len(working) > 0 || *s.Works != 0 && (len(working) != 1 || working[0] != *s.Works) {
 			return fmt.Errorf("works in %v instead of %d", working, *s.Works)
 		}
+	case s.Hold:
+		r.advance(r.sent[len(r.sent)-1].wait, false)
 	case s.Pass != 0:
 		r.advance(seconds(s.Pass), false)
 		r.expected = len(r.sent)
@@ -197,6 +199,9 @@ func (r *scriptedRun) compare(expected map[string]any, sent *request) error {
 			fine = sent.node != r.sent[0].node
 		case "leave":
 			fine = sent.leaves == (value == true)
+		case "wait":
+			bounds := value.([]any)
+			fine = seconds(bounds[0].(float64)) <= sent.wait && sent.wait <= seconds(bounds[1].(float64))
 		}
 		if !fine {
 			return fmt.Errorf("%s should be %v: %v", name, value, sent.body)

@@ -19,6 +19,9 @@ const (
 	maxRetryAfter = 30 * time.Second
 	standbyPause  = time.Second     // between two check-ins that wait at a node for news
 	leavePatience = 5 * time.Second // enough for the nodes to elect a leader
+	minWait       = 100 * time.Millisecond
+	maxWait       = 16 * time.Second // of a long poll
+	shortWaits    = time.Hour        // how long polls stay shorter after a proxy has ended one
 )
 
 // grant is one grant of the lease. Once it has ended it never returns.
@@ -35,6 +38,7 @@ type request struct {
 	body          map[string]any
 	leaves        bool
 	sent, timeout time.Duration
+	wait          time.Duration // how long the node may delay its response
 }
 
 // stateMachine is one membership, without clock, goroutines or network. Times are those of the lease clock. It decides
@@ -67,6 +71,10 @@ type stateMachine struct {
 	givesUp    time.Duration   // when leaving; 0 before
 	role       string          // last logged role
 	logged     map[string]bool // failures logged since the last response
+
+	prompt                bool          // whether the next response must not be delayed
+	renewBy               time.Duration // when the next renewal must be confirmed
+	shortWait, shortUntil time.Duration // limit of long polls after a proxy has ended one
 }
 
 func newStateMachine(m Member, nodes []string, incarnation uint64, logger printer) *stateMachine {
@@ -117,7 +125,7 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 	if r.timeout < minPause {
 		r.timeout = minPause
 	}
-	m.inFlight = r
+	m.inFlight, m.prompt = r, false
 	return r
 }
 
@@ -139,9 +147,30 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	case m.known:
 		r.body["holdingEpoch"] = "0"
 	}
-	if r.body["holdingEpoch"] != nil && (m.grant == nil || !m.grant.stop) {
-		r.path += fmt.Sprintf("?wait=%dms", (r.timeout * 8 / 10).Milliseconds())
+	if r.body["holdingEpoch"] != nil && !m.prompt && (m.grant == nil || !m.grant.stop) {
+		wait := shorter(m.waitLimit(now), r.timeout*8/10)
+		if m.grant != nil { // a delayed renewal counts only when its response arrives
+			wait = shorter(wait, m.renewBy-now)
+		}
+		if wait >= minWait {
+			r.wait = wait
+			r.path += fmt.Sprintf("?wait=%dms", wait.Milliseconds())
+		}
 	}
+}
+
+func (m *stateMachine) waitLimit(now time.Duration) time.Duration {
+	if now < m.shortUntil {
+		return m.shortWait
+	}
+	return maxWait
+}
+
+func shorter(a, b time.Duration) time.Duration {
+	if a < b {
+		return a
+	}
+	return b
 }
 
 // answered handles the response of a node.
@@ -156,6 +185,17 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 	}
 	if r.leaves && !transient { // also if it is rejected
 		m.over, m.inFlight = "left", nil
+		return
+	}
+	if lasted := now - r.sent; status == 504 && r.wait > time.Second && lasted >= time.Second && lasted < r.wait+time.Second {
+		// A proxy has ended the long poll. The node isn't at fault.
+		m.shortWait, m.shortUntil = r.wait/2, now+shortWaits
+		if m.shortWait < time.Second {
+			m.shortWait = time.Second
+		}
+		m.logger.Printf("%s: a request to %s was ended after %.0f s; long polls now last %.0f s",
+			m.name, r.node, lasted.Seconds(), m.shortWait.Seconds())
+		m.inFlight, m.due, m.prompt = nil, now, true
 		return
 	}
 	if status != 200 {
@@ -211,7 +251,7 @@ func (m *stateMachine) leave(now time.Duration) {
 
 func (m *stateMachine) sendNow(now time.Duration) {
 	m.inFlight = nil // its response is void from now on
-	m.due, m.failures = now, 0
+	m.due, m.failures, m.prompt = now, 0, true
 }
 
 func (m *stateMachine) expire(now time.Duration) {
@@ -292,13 +332,19 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
 	}
+	if m.grant != nil && m.grant.epoch == a.epoch {
+		m.renewBy = m.due
+		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && !m.grant.stop {
+			m.due -= wait // the next renewal is a long poll that ends when the interval does
+		}
+	}
 }
 
 // retry selects the next node.
 func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Duration) {
 	m.expire(now)
 	leaves, node := m.inFlight.leaves, m.nodes[0]
-	m.inFlight = nil
+	m.inFlight, m.prompt = nil, true
 	m.nodes = append(m.nodes[1:], node)
 	m.failures++
 	if leaves {

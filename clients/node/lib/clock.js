@@ -1,4 +1,6 @@
-import { openSync, readSync } from 'node:fs';
+'use strict';
+
+const { openSync, readSync } = require('node:fs');
 
 const NOISE = 50; // time between the readings of the two clocks
 
@@ -8,7 +10,7 @@ const NOISE = 50; // time between the readings of the two clocks
  * descriptors left. If it can't be read any more, as when lxcfs has failed, the wall clock looks like a long suspension,
  * which ends the lease.
  */
-export function uptimeClock(path) {
+function uptimeClock(path) {
   let file;
   try {
     file = openSync(path);
@@ -33,15 +35,18 @@ const uptime = uptimeClock('/proc/uptime');
  * It is the monotonic time plus every forward jump of the uptime. The uptime alone is unsafe: in some sandboxes it
  * follows the wall clock. If that is set back, a lease would last too long.
  */
-export function leaseClock(monotonic = () => performance.now(), unsuspended = uptime) {
+function leaseClock(monotonic = () => performance.now(), unsuspended = uptime) {
   let ahead = unsuspended() - monotonic(), suspended = 0;
   return () => {
-    const now = monotonic(), seen = unsuspended() - now;
-    if (seen - ahead > NOISE) {
-      suspended += seen - ahead;
-      ahead = seen;
+    // The process may be paused between two readings. The monotonic clock has already counted that.
+    const before = monotonic(), up = unsuspended(), after = monotonic();
+    if (up - after - ahead > NOISE) {
+      suspended += up - after - ahead;
+      ahead = up - after;
     }
-    ahead = Math.min(ahead, seen);
-    return now + suspended;
+    ahead = Math.min(ahead, up - before);
+    return after + suspended;
   };
 }
+
+module.exports = { uptimeClock, leaseClock };

@@ -1,17 +1,58 @@
-import { readFile } from 'node:fs/promises';
-import http from 'node:http';
-import https from 'node:https';
+'use strict';
+
+const { readFile } = require('node:fs/promises');
+const http = require('node:http');
+const https = require('node:https');
+const { isIP } = require('node:net');
+const { ConnectionClosedError } = require('./state-machine.js');
 
 const MAX_RESPONSE = 1 << 20;
 const MAX_TOKEN = 8192;
+const MAX_IDLE = 60_000; // ms; a node closes a connection after 75 s, and a firewall may forget it
+// OpenSSL's note "trusted for servers", in DER
+const TRUSTED = Buffer.from('300c300a06082b06010505070301', 'hex');
+
+/** Connection that is kept between requests, while the node and the files of TLS stay the same. */
+class Connection {
+  used = new WeakSet(); // sockets that have served a request
+  #agent; #identity; #since;
+
+  agent(url, [ca, cert, key]) {
+    const identity = JSON.stringify([url.origin, ...[ca, cert, key].map((file) => file?.toString('latin1'))]);
+    if (identity !== this.#identity || performance.now() - this.#since > MAX_IDLE) this.close();
+    this.#identity = identity;
+    this.#since = performance.now();
+    // Node.js 18 would try only the first address of a name, such as ::1 for localhost.
+    const options = { keepAlive: true, maxSockets: 1, autoSelectFamily: true };
+    const host = url.hostname.replace(/\.$/, ''); // a last dot is for the resolver only; TLS forbids it
+    const name = isIP(host) || host.startsWith('[') ? {} : { servername: host };
+    return this.#agent ??= url.protocol === 'https:'
+      // Verified even if NODE_TLS_REJECT_UNAUTHORIZED is 0.
+      ? new https.Agent({ ...options, ...name, ca: ca && anchors(ca), cert, key, rejectUnauthorized: true })
+      : new http.Agent(options);
+  }
+
+  close() {
+    this.#agent?.destroy();
+    this.#agent = undefined;
+  }
+}
+
+/** Marks the certificates as trusted. Otherwise OpenSSL accepts only a root, and no intermediate authority. */
+function anchors(pem) {
+  return String(pem).replace(/-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----/g, (_, base64) => {
+    const lines = Buffer.concat([Buffer.from(base64, 'base64'), TRUSTED]).toString('base64').replace(/.{1,64}/g, '$&\n');
+    return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----`;
+  });
+}
 
 /**
  * Sends a request. Resolves to the status, the header Retry-After and the body. Reads the files of credentials each
  * time, so they can be replaced at any time.
  */
-export async function send(request, files, signal) {
+async function send(request, files, signal, connection = new Connection()) {
   const [ca, cert, key, token] = await Promise.all([
-    ...[files.ca, files.certificate, files.key].map((file) => file && readFile(file)),
+    ...[files.ca, files.certificate, files.key].map((file) => (file ? readFile(file) : undefined)),
     files.tokenFile && readToken(files.tokenFile),
   ]);
   const body = JSON.stringify(request.body);
@@ -19,21 +60,32 @@ export async function send(request, files, signal) {
   if (token) headers.Authorization = `Bearer ${token}`;
   const url = new URL(request.node + request.path);
   return new Promise((resolve, reject) => {
+    let responds = false;
     const call = (url.protocol === 'https:' ? https : http).request(
-      // Verified even if NODE_TLS_REJECT_UNAUTHORIZED is 0.
-      url, { method: 'POST', headers, agent: false, ca, cert, key, rejectUnauthorized: true, signal },
+      url, { method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal },
       (response) => {
+        const { socket, statusCode } = response;
         let text = '';
+        responds = true;
         response.setEncoding('utf8');
         response.on('data', (part) => {
           text += part;
           if (text.length > MAX_RESPONSE) call.destroy(new Error('the response is too long'));
         });
-        response.on('end', () => resolve([response.statusCode, response.headers['retry-after'] ?? '', text]));
+        response.on('end', () => {
+          // Some proxies close an idle connection with 408. After 401, its certificate may have expired.
+          if (statusCode === 408 && connection.used.has(socket)) reject(new ConnectionClosedError());
+          if (statusCode === 408 || statusCode === 401) connection.close();
+          connection.used.add(socket);
+          resolve([statusCode, response.headers['retry-after'] ?? '', text]);
+        });
         response.on('error', reject);
       },
     );
-    call.on('error', reject);
+    call.on('error', (error) => {
+      const closed = !responds && connection.used.has(call.socket) && ['ECONNRESET', 'EPIPE'].includes(error.code);
+      reject(closed ? new ConnectionClosedError() : error);
+    });
     call.end(body);
   });
 }
@@ -46,3 +98,5 @@ async function readToken(file) {
   }
   return token;
 }
+
+module.exports = { Connection, send };

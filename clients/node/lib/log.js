@@ -1,6 +1,8 @@
-import { writeFile } from 'node:fs';
-import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
-import { format } from 'node:util';
+'use strict';
+
+const { writeFile } = require('node:fs');
+const { setImmediate: turn, setTimeout: sleep } = require('node:timers/promises');
+const { format } = require('node:util');
 
 const PATIENCE = 100; // ms; keeps the order of the log and of what the work prints
 const MAX_WAITING = 100; // further lines are lost
@@ -10,18 +12,25 @@ let waiting = 0, written = Promise.resolve();
 /**
  * Writes to standard error, in a thread of Node.js. With `console`, a full pipe or a paused terminal stops the event
  * loop. Then no signal is aborted, although processes and threads that the work has started continue.
+ *
+ * Process managers such as pm2 collect the log by replacing `process.stderr.write`. Then it uses that.
  */
 function write(...line) {
   if (waiting === MAX_WAITING) return;
   waiting++;
   const text = `${format(...line)}\n`;
-  written = written.then(() => new Promise((done) => writeFile(2, text, done))).then(() => waiting--);
+  written = written.then(() => new Promise((done) => {
+    if (Object.hasOwn(process.stderr, 'write')) done(process.stderr.write(text));
+    else writeFile(2, text, done);
+  })).catch(() => {}).then(() => waiting--);
 }
 
-export const standardError = { info: write, warn: write };
+const standardError = { info: write, warn: write };
 
 /** Waits until the log is written, but not for long. */
-export async function flush() {
+async function flush() {
   await turn(); // for loggers of the application
   await Promise.race([written, sleep(PATIENCE, undefined, { ref: false })]);
 }
+
+module.exports = { standardError, flush };

@@ -2,6 +2,10 @@
 //
 // It follows the rules for clients in docs/concepts.md; clients/conformance tests them.
 
+'use strict';
+
+const { shortened } = require('./limits.js');
+
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
 const MAX_LEASE = 86_400_000;
 const MIN_PAUSE = 50, MAX_PAUSE = 5_000; // between attempts while no node responds
@@ -9,18 +13,36 @@ const MAX_RETRY_AFTER = 30_000;
 const STANDBY_PAUSE = 1_000; // between two check-ins that wait at a node for news
 const LEAVE_PATIENCE = 5_000; // enough for the nodes to elect a leader
 const TRANSIENT = [408, 429, 500, 502, 503, 504];
+const MIN_WAIT = 100, MAX_WAIT = 16_000; // of a long poll
+const SHORT_WAITS = 3_600_000; // how long polls stay shorter after a proxy has ended one
+// Work that returns earlier needs a rest; work that lasts longer resets the rests.
+const QUICK_WORK = 1_000, STEADY_WORK = 60_000;
+const MAX_REST = 15_000;
+
+/** A connection that had served earlier requests was closed without a response, as proxies do. */
+class ConnectionClosedError extends Error {}
 
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
   stop = false; // the work was asked to stop
+  stopped = false;
+  signedToken = '';
+  #progressDeadline;
 
-  constructor(epoch, end) {
+  constructor(epoch, begin, end, progressDeadline) {
     this.epoch = epoch;
+    this.begin = begin;
     this.end = end;
+    this.stalls = begin + progressDeadline; // unless the work reports progress
+    this.#progressDeadline = progressDeadline;
   }
 
   mustStop(now) {
-    return this.stop || now >= this.end;
+    return this.stop || now >= this.end || now >= this.stalls;
+  }
+
+  progress(now) {
+    if (now < this.stalls) this.stalls = now + this.#progressDeadline;
   }
 }
 
@@ -29,11 +51,12 @@ class Grant {
  *
  * Call nextRequest() when `due`, and report what became of each request. Report the end of the work with stopped().
  */
-export class MembershipStateMachine {
+class MembershipStateMachine {
   grant = null; // kept until its work has stopped
   inFlight = null; // replaced when a later report voids its response
   due = 0;
-  over = ''; // 'left' or 'superseded'
+  over = ''; // 'left', 'superseded' or 'rejected'
+  failure = null; // of the latest check-in
   #seq = 0;
   #nonce = null;
   #challenges = 0;
@@ -45,9 +68,21 @@ export class MembershipStateMachine {
   #givesUp = Infinity; // when leaving
   #role = ''; // last logged role
   #logged = new Set(); // failures logged since the last response
-  #name; #path; #nodes; #identity; #attributes; #logger;
+  #response = null; // the latest one
+  #prompt = false; // whether the next response must not be delayed
+  #renewBy = 0; // when the next renewal must be confirmed
+  #interval = 0; // between check-ins, by the latest response
+  #maxWait = MAX_WAIT;
+  #shortUntil = 0;
+  #cuts = 0; // long polls in a row that ended early without a response
+  #unelectable = null; // reason of the application
+  #unfit = null; // reason of this client: the work has stalled, failed or returned at once
+  #fitAt = Infinity;
+  #rests = 0; // in a row
+  #name; #path; #nodes; #identity; #attributes; #logger; #progressDeadline;
 
-  constructor(pool, instance, nodes, incarnation, attributes, logger) {
+  constructor(pool, instance, nodes, incarnation, attributes, logger, progressDeadline = Infinity) {
+    this.#progressDeadline = progressDeadline;
     this.#name = `${pool}/${instance}`;
     this.#path = `/v1/pools/${encodeURIComponent(pool)}/instances/${encodeURIComponent(instance)}`;
     // Not all instances begin at the first one.
@@ -59,17 +94,18 @@ export class MembershipStateMachine {
 
   /** Returns the request that is due, if any. Nothing is sent between the end of a lease and that of its work. */
   nextRequest(now) {
-    this.#expire(now);
+    this.expire(now);
     const grant = this.grant;
     if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end)) return null;
     this.#seq++; // for every attempt, also a retry
     const body = { ...this.#identity, seq: String(this.#seq) };
     const leaves = this.#leaving && !grant;
-    let verb = leaves ? ':leave' : ':checkIn', timeout = leaves ? 2_000 : MAX_TIMEOUT;
+    let verb = leaves ? ':leave' : ':checkIn', timeout = leaves ? 2_000 : MAX_TIMEOUT, wait = 0;
     if (leaves) {
       this.#givesUp = Math.min(this.#givesUp, now + LEAVE_PATIENCE);
     } else {
       Object.assign(body, this.#attributes);
+      if (this.#reason !== null) Object.assign(body, { electable: false, unelectableReason: this.#reason });
       if (this.#nonce !== null) body.nonce = this.#nonce;
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
@@ -79,11 +115,16 @@ export class MembershipStateMachine {
       } else if (this.#known) {
         body.holdingEpoch = '0';
       }
-      if (body.holdingEpoch && !grant?.stop) verb += `?wait=${Math.floor(timeout * 0.8)}ms`;
+      if (body.holdingEpoch && !this.#prompt && !grant?.stop) {
+        // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
+        wait = Math.floor(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
+        if (wait >= MIN_WAIT) verb += `?wait=${wait}ms`;
+        else wait = 0;
+      }
     }
-    this.inFlight = {
-      node: this.#nodes[0], path: this.#path + verb, body, leaves, sent: now, timeout: Math.max(timeout, MIN_PAUSE),
-    };
+    this.#prompt = false;
+    timeout = Math.max(timeout, MIN_PAUSE);
+    this.inFlight = { node: this.#nodes[0], path: this.#path + verb, body, leaves, sent: now, timeout, wait };
     return this.inFlight;
   }
 
@@ -93,6 +134,13 @@ export class MembershipStateMachine {
     if (request.leaves && !TRANSIENT.includes(status)) { // also if it is rejected
       this.over = 'left';
       this.inFlight = null;
+    } else if (status === 400 && !this.#response && text.includes('"INVALID_FIELD"')) {
+      this.over = 'rejected';
+      this.inFlight = null;
+      this.failure = message(text);
+      this.#logger.warn(`${this.#name}: the cluster can never accept this instance: ${this.failure}`);
+    } else if ((status === 502 || status === 504) && this.#shortensWaits(now, request, status === 504)) {
+      this.#repeat(now);
     } else if (status !== 200) {
       const delay = /^\d+$/.test(retryAfter) ? retryAfter * 1000 : 0;
       // Other errors need a correction by the operator.
@@ -112,19 +160,67 @@ export class MembershipStateMachine {
 
   /** There was no response. */
   failed(now, request, error) {
-    if (request === this.inFlight) this.#retry(now, error.message || error.code, error.code ?? error.name, 0);
+    if (request !== this.inFlight) return;
+    if (this.#shortensWaits(now, request, false)) {
+      this.#repeat(now);
+    } else if (!(error instanceof ConnectionClosedError)) {
+      this.#retry(now, error.message || error.code, error.code ?? error.name, 0);
+    } else if (now - request.sent < 1_000) { // while it was idle
+      this.#repeat(now, this.#prompt || !request.wait);
+    } else { // the node may have failed, for all of its clients
+      this.#repeat(now + this.#spread(now));
+    }
   }
 
   /** The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop. */
-  stopped(now, grant) {
-    this.#expire(now);
+  stopped(now, grant, failure = '', began = true) {
+    this.expire(now);
+    if (grant.stopped) return;
+    const asked = grant.mustStop(now);
+    grant.stop = grant.stopped = true;
+    if (began) this.#workEnded(now, grant.epoch, now - grant.begin, asked, failure);
     if (grant === this.grant) {
-      this.#released = grant.mustStop(now) ? 0 : grant.epoch;
-      grant.stop = true;
+      if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
+      this.#released = asked ? 0 : grant.epoch;
       this.grant = null;
       this.#known = true;
       this.#sendNow(now);
     }
+  }
+
+  /** Changes these attributes. */
+  update(now, attributes) {
+    const changed = { ...this.#attributes, ...attributes };
+    if (JSON.stringify(changed) === JSON.stringify(this.#attributes)) return;
+    this.#attributes = changed;
+    this.#reportSoon(now);
+  }
+
+  /** Asks the work to stop, and reports the reason. Null: the instance is electable again. */
+  setUnelectable(now, reason) {
+    if (reason === this.#unelectable) return;
+    this.#unelectable = reason;
+    if (reason !== null && this.grant) this.grant.stop = true;
+    this.#reportSoon(now);
+    this.#logger.info(`${this.#name}: ${reason === null ? 'electable' : `unelectable: ${reason}`}`);
+  }
+
+  status(now) {
+    const response = this.#response, holds = this.grant && now < this.grant.end;
+    let role = response ? 'STANDBY' : 'UNKNOWN', primary = response?.primary ?? null;
+    if (this.over) role = this.over === 'superseded' ? 'SUPERSEDED' : 'CLOSED';
+    else if (holds) role = this.grant.mustStop(now) ? 'DRAINING' : 'PRIMARY';
+    else if (response?.role === 'ROLE_UNELECTABLE') role = 'UNELECTABLE';
+    if (this.over || (primary?.epoch === this.#highest && !holds)) primary = null; // its own lease, which has ended
+    return {
+      role,
+      reason: response?.role === `ROLE_${role}` ? response.reason.replace('ROLE_REASON_', '') : '',
+      primary,
+      nextInLine: response?.nextInLine ?? [],
+      paused: response?.paused ?? false,
+      failure: this.failure,
+      unelectableReason: this.#reason,
+    };
   }
 
   /** Asks the work to stop. Then the cluster is informed. */
@@ -139,13 +235,81 @@ export class MembershipStateMachine {
     this.inFlight = null; // its response is void from now on
     this.due = now;
     this.#failures = 0;
+    this.#prompt = true;
   }
 
-  #expire(now) {
-    if (this.grant && now >= this.grant.end && !this.grant.stop) {
+  /** Only a long poll is ended for a changed report. So frequent changes can't prevent all renewals. */
+  #reportSoon(now) {
+    this.#prompt = true;
+    if (this.inFlight ? this.inFlight.wait : !this.#failures) this.#sendNow(now);
+  }
+
+  /** The node isn't at fault: the next request goes there too, and nothing is logged. */
+  #repeat(due, prompt = true) {
+    this.inFlight = null;
+    this.due = due;
+    this.#prompt = prompt;
+  }
+
+  /** Why this instance is unelectable, or null. */
+  get #reason() {
+    return this.#unelectable ?? this.#unfit;
+  }
+
+  /** Applies the deadlines that have passed. Call it regularly, also while a request is under way. */
+  expire(now) {
+    const grant = this.grant;
+    if (grant && now >= grant.end && !grant.stop) {
       this.#logger.warn(`${this.#name}: the lease has ended`);
-      this.grant.stop = true;
+      grant.stop = true;
     }
+    if (grant && now >= grant.stalls && now < grant.end && !this.#unfit) {
+      grant.stop = true;
+      this.#unfit = `the work has made no progress for ${this.#progressDeadline / 1000} s`;
+      this.#reportSoon(now);
+      this.#logger.warn(`${this.#name}: ${this.#unfit}, and must stop`);
+    }
+    if (now >= this.#fitAt) {
+      this.#unfit = null;
+      this.#fitAt = Infinity;
+      this.#prompt = true;
+    }
+    if (now >= this.#shortUntil) this.#maxWait = MAX_WAIT;
+  }
+
+  /** After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time. */
+  #workEnded(now, epoch, lasted, asked, failure) {
+    const how = failure ? 'has failed' : asked ? 'has stopped' : 'has ended';
+    let line = `the work of epoch ${epoch} ${how} after ${(lasted / 1000).toFixed(1)} s${failure && `: ${failure}`}`;
+    const rests = !asked && (failure || lasted < QUICK_WORK);
+    if (lasted >= STEADY_WORK || !(asked || rests)) this.#rests = 0;
+    if (rests) {
+      const rest = Math.min(MAX_REST, 1_000 * 2 ** this.#rests++);
+      this.#unfit = shortened(line);
+      this.#fitAt = now + rest;
+      if (this.#rests > 1) line += `; unelectable for ${rest / 1000} s. The lease is held only while the work runs`;
+    }
+    this.#logger[failure || (rests && this.#rests > 1) ? 'warn' : 'info'](`${this.#name}: ${line}`);
+  }
+
+  /** Halves the long polls if a proxy has ended this one. A node that fails looks the same, but only once. */
+  #shortensWaits(now, { node, sent, wait, timeout }, certain) {
+    const lasted = now - sent;
+    if (wait <= 1_000 || lasted < 1_000 || lasted >= Math.min(wait + 1_000, timeout)) return false;
+    if (++this.#cuts < 2 && !certain) return false;
+    this.#maxWait = Math.max(1_000, wait / 2);
+    this.#shortUntil = now + SHORT_WAITS;
+    this.#cuts = 0;
+    const [after, next] = [lasted, this.#maxWait].map((time) => Math.round(time / 1000));
+    this.#logger.info(`${this.#name}: a request to ${node} was ended after ${after} s; long polls now last ${next} s`);
+    return true;
+  }
+
+  /** Pause before a new connection, so that the clients of a failed node don't arrive at once. Primaries first. */
+  #spread(now) {
+    const unit = Math.min(1_000, this.#interval / 15);
+    if (this.grant) return Math.random() * Math.max(0, Math.min(unit, (this.grant.end - now) / 8));
+    return this.#leaving ? 0 : unit * (this.#released ? Math.random() : 1 + 4 * Math.random());
   }
 
   #end(now) {
@@ -153,7 +317,7 @@ export class MembershipStateMachine {
   }
 
   #apply(now, request, response) {
-    this.#expire(now);
+    this.expire(now);
     if (this.#logged.size) this.#logger.info(`${this.#name}: ${request.node} responds`);
     this.#logged.clear();
     if (response.role !== this.#role) {
@@ -163,6 +327,11 @@ export class MembershipStateMachine {
     this.inFlight = null;
     this.#failures = this.#released = 0;
     this.due = now + response.nextCheckIn;
+    const news = response.primary?.epoch !== this.#response?.primary?.epoch;
+    this.#response = response;
+    this.failure = null;
+    this.#interval = this.due - request.sent;
+    if (request.wait && now - request.sent >= request.wait) this.#cuts = 0;
     const challenged = response.reason === 'ROLE_REASON_PROVE_INCARNATION';
     this.#nonce = challenged ? response.nonce : null;
     this.#challenges = challenged ? this.#challenges + 1 : 0;
@@ -179,19 +348,27 @@ export class MembershipStateMachine {
       case 'ROLE_UNELECTABLE':
         this.#end(now);
         this.#known ||= !challenged;
-        if (this.#challenges === 1) this.due = now; // proves at once that this run is alive
-        else if (response.role === 'ROLE_STANDBY' && !challenged) this.due = Math.min(this.due, now + STANDBY_PAUSE);
+        if (this.#challenges === 1) {
+          this.due = now; // proves at once that this run is alive
+        } else if (!challenged) {
+          // A change between two long polls is noticed late, so the gap is short.
+          const next = request.wait || this.#fitAt <= now + 1_000 ? request.sent + STANDBY_PAUSE : now;
+          this.due = Math.min(this.due, Math.max(Math.min(next, this.#fitAt), now + MIN_PAUSE));
+        }
         break;
       default: // A role of a later release grants nothing, and a lease that is held continues to its end.
     }
+    if (this.#prompt) this.due = Math.min(this.due, now + MIN_PAUSE); // the report has changed meanwhile
+    this.#prompt ||= news && request.wait > 0; // changes of the primary come in groups
   }
 
-  #applyPrimary(now, request, { role, epoch, valid }) {
+  #applyPrimary(now, request, { role, epoch, valid, signedToken }) {
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
       if (now < grant.end) grant.end = Math.max(grant.end, end);
       grant.stop ||= draining;
-    } else if (epoch <= this.#highest || draining || this.#leaving) { // ended here, or ends before it begins
+    } else if (epoch <= this.#highest || draining || this.#leaving || this.#reason !== null) {
+      // It has ended here, or ends before it begins.
       if (epoch > this.#highest) this.#end(now);
       this.#known = true;
       this.#highest = Math.max(this.#highest, epoch);
@@ -199,17 +376,25 @@ export class MembershipStateMachine {
     } else if (now < end) {
       this.#end(now); // the work of an older grant may still be stopping
       this.#highest = epoch;
-      this.grant = new Grant(epoch, end);
+      this.grant = new Grant(epoch, now, end, this.#progressDeadline);
     } else if (valid) {
       this.due = now + MIN_PAUSE; // the response came too late
+    }
+    if (this.grant?.epoch === epoch) {
+      this.grant.signedToken = signedToken || this.grant.signedToken;
+      this.#renewBy = this.due;
+      const wait = Math.min(this.#maxWait, this.#interval / 2);
+      // The next renewal is a long poll that ends when the interval does.
+      if (wait >= MIN_WAIT && !this.grant.stop) this.due -= wait;
     }
   }
 
   /** Selects the next node. */
   #retry(now, why, kind, delay) {
-    this.#expire(now);
-    const { leaves, node } = this.inFlight;
+    this.expire(now);
+    const { leaves, node, sent, timeout } = this.inFlight;
     this.inFlight = null;
+    this.#prompt = true;
     this.#nodes.push(this.#nodes.shift());
     this.#failures++;
     if (leaves) {
@@ -218,11 +403,14 @@ export class MembershipStateMachine {
       if (now >= this.#givesUp) this.over = 'left'; // a lease that the cluster still knows ends at its deadline
       return;
     }
+    this.failure = `no check-in at ${node}: ${why}`;
     if (!this.#logged.has(`${node} ${kind}`)) {
       this.#logged.add(`${node} ${kind}`);
-      this.#logger.warn(`${this.#name}: no check-in at ${node}: ${why}`);
+      this.#logger.warn(`${this.#name}: ${this.failure}`);
     }
-    const pause = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#failures, 10)) * (0.5 + Math.random() / 2);
+    let pause = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#failures, 10)) * (0.5 + Math.random() / 2);
+    // Timeouts are spread already.
+    if (this.#failures === 1 && now < sent + timeout) pause = Math.max(pause, this.#spread(now));
     const left = this.grant ? this.grant.end - now : Infinity;
     this.due = now + Math.max(MIN_PAUSE / 2, Math.min(pause + Math.min(delay, MAX_RETRY_AFTER), left / 8));
   }
@@ -237,6 +425,7 @@ function parse(text) {
   };
   const epoch = number('epoch'), valid = number('leaseValidMs');
   number('nonce');
+  const { instanceId: instance, epoch: held, address = '', labels = {} } = body.primary ?? {};
   return {
     role: String(body.role),
     reason: String(body.reason),
@@ -245,6 +434,10 @@ function parse(text) {
     epoch: epoch > 0 && epoch < 2 ** 53 ? epoch : 0,
     valid: valid >= 0 && valid <= MAX_LEASE ? valid : 0,
     nextCheckIn: Math.min(Math.max(number('nextCheckInMs'), MIN_PAUSE), 7_200_000),
+    signedToken: String(body.signedFencingToken ?? ''),
+    primary: instance ? { instance, epoch: Number(held), address, labels } : null,
+    nextInLine: body.nextInLine ?? [],
+    paused: Boolean(body.paused),
   };
 }
 
@@ -252,6 +445,9 @@ function message(text) {
   try {
     return String(JSON.parse(text).message).slice(0, 300);
   } catch {
-    return text.slice(0, 300); // not a response of Coordinator
+    // Not a response of Coordinator, but the page of a proxy.
+    return (/<(?:title|h1)>([^<]*)/.exec(text)?.[1] ?? text).replace(/\s+/g, ' ').trim().slice(0, 300);
   }
 }
+
+module.exports = { ConnectionClosedError, MembershipStateMachine };

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { leaseClock } from '../lib/clock.js';
-import { MembershipStateMachine } from '../lib/state-machine.js';
+import { ConnectionClosedError, MembershipStateMachine } from '../lib/state-machine.js';
 
-const table = JSON.parse(readFileSync(new URL('../../conformance/cases.json', import.meta.url)));
+const [table, abilities] = ['cases', 'abilities']
+  .map((name) => JSON.parse(readFileSync(new URL(`../../conformance/${name}.json`, import.meta.url))));
 const nodes = ['http://n1', 'http://n2', 'http://n3'];
 const silent = { info() {}, warn() {} };
 
@@ -14,12 +15,12 @@ class Run {
   monotonic = 1_000_000;
   uptime = 5_000_000;
   clock = leaseClock(() => this.monotonic, () => this.uptime);
-  machine = new MembershipStateMachine('billing', 'billing-1', nodes, 5n, {}, silent);
   sent = [];
   expected = 0; // number of requests that the case has named
   grants = new Set();
 
-  constructor() {
+  constructor(progressDeadline) {
+    this.machine = new MembershipStateMachine('billing', 'billing-1', nodes, 5n, {}, silent, progressDeadline);
     this.poll();
   }
 
@@ -37,6 +38,7 @@ class Run {
 
   advance(millis, untilRequest = false) {
     const end = this.monotonic + millis;
+    this.poll();
     while (this.monotonic < end && !(untilRequest && this.sent.length > this.expected)) {
       const waiting = this.machine.inFlight;
       const wake = (waiting ? waiting.sent + waiting.timeout : this.machine.due) - this.clock();
@@ -57,9 +59,9 @@ class Run {
     } else if (step.body) {
       this.machine.answered(now, request, 200, '', step.body);
     } else if (step.status) {
-      this.machine.answered(now, request, step.status, step.retryAfter ?? '', '');
+      this.machine.answered(now, request, step.status, step.retryAfter ?? '', step.error ?? '');
     } else {
-      this.machine.failed(now, request, new Error(step.fail));
+      this.machine.failed(now, request, step.fail === 'closed' ? new ConnectionClosedError() : new Error(step.fail));
     }
     this.poll();
   }
@@ -77,9 +79,10 @@ class Run {
       const request = this.sent[this.expected++];
       assert(request, 'no request');
       for (const [name, value] of Object.entries(step.request)) {
-        if (name === 'node') assert.notEqual(request.node, this.sent[0].node);
+        if (name === 'node') assert.equal(request.node === this.sent[0].node, value === 'same');
+        else if (name === 'wait') assert(value[0] * 1000 <= request.wait && request.wait <= value[1] * 1000, request.path);
         else if (name === 'leave') assert.equal(request.leaves, Boolean(value));
-        else assert.equal(request.body[name] ?? null, value, name);
+        else assert.deepEqual(request.body[name] ?? null, value, name);
       }
     } else if (step.atMost) {
       const end = this.monotonic + step.for * 1000, before = this.sent.length;
@@ -94,6 +97,19 @@ class Run {
       this.outcome(step, this.sent.at(step.to ? step.to - 1 : -1));
     } else if ('works' in step) {
       assert.equal(this.works(), step.works);
+    } else if (step.hold) {
+      this.advance(this.sent.at(-1).wait);
+    } else if ('unelectable' in step) {
+      this.machine.setUnelectable(this.clock(), step.unelectable);
+    } else if (step.update) {
+      this.machine.update(this.clock(), step.update);
+    } else if (step.progress) {
+      this.machine.grant.progress(this.clock());
+    } else if (step.shows) {
+      const { role, reason, failure, primary } = this.machine.status(this.clock());
+      const signedToken = this.machine.grant?.signedToken;
+      const shown = { role, reason, fails: failure !== null, primary: primary?.address ?? null, signedToken };
+      assert.deepEqual(shown, { ...shown, ...step.shows });
     } else if (step.pass) {
       this.advance(step.pass * 1000);
       this.expected = this.sent.length;
@@ -103,7 +119,7 @@ class Run {
     } else if (step.suspend || step.setUptime) {
       this.uptime += (step.suspend ?? step.setUptime) * 1000;
     } else if (step.stopped) {
-      this.machine.stopped(this.clock(), this.machine.grant);
+      this.machine.stopped(this.clock(), this.machine.grant, step.failure);
     } else if (step.leave) {
       this.machine.leave(this.clock());
     } else {
@@ -112,9 +128,9 @@ class Run {
   }
 }
 
-for (const { name, steps } of table.cases) {
+for (const { name, steps, progressDeadline = Infinity } of [...table.cases, ...abilities.cases]) {
   test(name, () => {
-    const run = new Run();
+    const run = new Run(progressDeadline * 1000);
     steps.forEach((step, number) => {
       try {
         run.check(step);

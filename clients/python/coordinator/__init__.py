@@ -1,4 +1,5 @@
 """Client of Coordinator, which keeps exactly one primary among the instances of an application."""
-from ._member import Lease, Member, Superseded
+from ._member import Lease, Member, Rejected, Superseded
+from ._status import Primary, Status
 
-__all__ = ["Lease", "Member", "Superseded"]
+__all__ = ["Lease", "Member", "Primary", "Rejected", "Status", "Superseded"]

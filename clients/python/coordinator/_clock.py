@@ -25,10 +25,10 @@ class LeaseClock:
 
     def __call__(self) -> float:
         with self._lock:
-            monotonic = self._monotonic()
-            ahead = self._uptime() - monotonic
-            if ahead - self._ahead > self.NOISE:
-                self._suspended += ahead - self._ahead
-                self._ahead = ahead
-            self._ahead = min(self._ahead, ahead)
-            return monotonic + self._suspended
+            # The thread may be paused between two readings. The monotonic clock has already counted that.
+            before, uptime, after = self._monotonic(), self._uptime(), self._monotonic()
+            if uptime - after - self._ahead > self.NOISE:
+                self._suspended += uptime - after - self._ahead
+                self._ahead = uptime - after
+            self._ahead = min(self._ahead, uptime - before)
+            return after + self._suspended

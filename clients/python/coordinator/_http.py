@@ -6,22 +6,42 @@ import socket
 import ssl
 import threading
 import time
-from typing import Any, Optional, Tuple
+from pathlib import Path
+from typing import Any, Callable, List, Optional, Tuple
 from urllib.parse import urlsplit
 
-from ._state_machine import Request
+from ._state_machine import ConnectionClosed, Request
 
 MAX_CONNECT = 3.0  # seconds; can't be interrupted
 MAX_RESPONSE = 1 << 20
 MAX_TOKEN = 8192
+MAX_IDLE = 60.0  # seconds; a node closes a connection after 75, and a firewall may forget it
+TICK = 0.5  # seconds
+PARTIAL_CHAIN = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN of Python 3.10: an intermediate authority may be the anchor
 
 
 class Transport:
-    """Sends requests, one at a time. Reads the files of credentials for each, so they can be replaced at any time."""
+    """Sends requests, one at a time, and keeps the connection between them.
 
-    def __init__(self, ca: Optional[str], certificate: Optional[str], key: Optional[str], token_file: Optional[str]):
+    Reads the files of credentials for each request, so they can be replaced at any time. Calls `tick` regularly while it
+    waits for a response.
+    """
+
+    def __init__(
+        self,
+        ca: Optional[str],
+        certificate: Optional[str],
+        key: Optional[str],
+        token_file: Optional[str],
+        tick: Callable[[], None] = lambda: None,
+    ):
         self._ca, self._certificate, self._key, self._token_file = ca, certificate, key, token_file
-        self._lock = threading.Lock()
+        self._tick = tick
+        self._connection: Optional[http.client.HTTPConnection] = None
+        self._node, self._used = "", 0.0  # of that connection
+        self._context: Optional[ssl.SSLContext] = None
+        self._files: List[bytes] = []  # from which that context was made
+        self._lock = threading.RLock()  # a signal handler may interrupt a call by another one
         self._request: Optional[Request] = None  # None: interrupted
         self._socket: Optional[socket.socket] = None
 
@@ -46,33 +66,73 @@ class Transport:
         if self._token_file:
             headers["Authorization"] = "Bearer " + read_token(self._token_file)
         ends = time.monotonic() + request.timeout
-        connection = self._connection(request)
+        files = [Path(file).read_bytes() for file in (self._ca, self._certificate, self._key) if file]
+        if files != self._files:
+            self._files, self._context = files, None
+            self.close()
+        if request.node != self._node or time.monotonic() - self._used > MAX_IDLE:
+            self.close()
+        kept, response, keep = self._connection, None, False
+        connection = self._connection = kept or self._connect(request)
         try:
-            connection.connect()
             with self._lock:
                 if self._request is not request:
                     raise OSError("interrupted")
                 self._socket = connection.sock
-            connection.response_class = functools.partial(_Response, ends)  # type: ignore
+            connection.response_class = functools.partial(_Response, ends, self._tick)  # type: ignore
             connection.sock.settimeout(max(0.05, ends - time.monotonic()))
             path = urlsplit(request.node).path + request.path
-            connection.request("POST", path, json.dumps(request.body), headers)
+            connection.request("POST", path, json.dumps(request.body).encode(), headers)
             response = connection.getresponse()
             text = response.read(MAX_RESPONSE).decode(errors="replace")
+            if kept and response.status == 408:  # with which some proxies close an idle connection
+                raise ConnectionClosed("408")
+            # After 401, the certificate of this connection may have expired.
+            keep = response.isclosed() and not response.will_close and response.status != 401
             return response.status, response.headers.get("Retry-After", ""), text
+        except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError) as failed:
+            if kept and response is None:
+                raise ConnectionClosed(str(failed)) from failed
+            raise
         finally:
             with self._lock:
                 self._socket = None
-            connection.close()
+                keep = keep and self._request is request
+            if response:
+                response.close()
+            self._node, self._used = request.node, time.monotonic()
+            if not keep:
+                self.close()
 
-    def _connection(self, request: Request) -> http.client.HTTPConnection:
-        url, timeout = urlsplit(request.node), min(request.timeout, MAX_CONNECT)
-        if url.scheme != "https":
-            return http.client.HTTPConnection(url.netloc, timeout=timeout)
-        context = ssl.create_default_context(cafile=self._ca)
-        if self._certificate:
-            context.load_cert_chain(self._certificate, self._key)
-        return http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
+    def close(self) -> None:
+        """Closes the connection. Only for the thread that sends."""
+        if self._connection:
+            self._connection.close()
+            self._connection = None
+
+    def _connect(self, request: Request) -> http.client.HTTPConnection:
+        url = urlsplit(request.node)
+        connection = http.client.HTTPConnection(url.netloc, timeout=min(request.timeout, MAX_CONNECT))
+        context = self._tls() if url.scheme == "https" else None
+        if context:
+            connection.port, connection.default_port = url.port or 443, 443
+        try:
+            connection.connect()
+            if context:  # a last dot is for the resolver only; TLS forbids it
+                connection.sock = context.wrap_socket(connection.sock, server_hostname=connection.host.rstrip("."))
+        except BaseException:
+            connection.close()
+            raise
+        return connection
+
+    def _tls(self) -> ssl.SSLContext:
+        if not self._context or not self._ca:  # the authorities of the system may have changed
+            context = ssl.create_default_context(cafile=self._ca)
+            context.verify_flags |= PARTIAL_CHAIN
+            if self._certificate:
+                context.load_cert_chain(self._certificate, self._key)
+            self._context = context
+        return self._context
 
 
 def read_token(path: str) -> str:
@@ -89,24 +149,31 @@ def read_token(path: str) -> str:
 class _Response(http.client.HTTPResponse):
     """Response with a deadline for all of it. That of a socket begins again with each part that arrives."""
 
-    def __init__(self, ends: float, sock: socket.socket, *args: Any, **options: Any):
+    def __init__(self, ends: float, tick: Callable[[], None], sock: socket.socket, *args: Any, **options: Any):
         super().__init__(sock, *args, **options)
-        self.fp = io.BufferedReader(_Reader(ends, sock, self.fp.detach()))
+        self.fp = io.BufferedReader(_Reader(ends, tick, sock, self.fp.detach()))
 
 
 class _Reader(io.RawIOBase):
-    def __init__(self, ends: float, sock: socket.socket, source: io.RawIOBase):
-        self._ends, self._socket, self._source = ends, sock, source
+    def __init__(self, ends: float, tick: Callable[[], None], sock: socket.socket, source: io.RawIOBase):
+        self._ends, self._tick, self._socket = ends, tick, sock
+        self._source = source  # keeps the socket open
 
     def readable(self) -> bool:
         return True
 
     def readinto(self, buffer: Any) -> Optional[int]:
-        left = self._ends - time.monotonic()
-        if left <= 0:
-            raise TimeoutError("no response in time")
-        self._socket.settimeout(left)
-        return self._source.readinto(buffer)
+        while True:
+            left = self._ends - time.monotonic()
+            if left <= 0:
+                raise TimeoutError("no response in time")
+            self._socket.settimeout(min(left, TICK))
+            try:
+                return self._socket.recv_into(buffer)
+            except socket.timeout as timeout:
+                if timeout.errno:  # of the connection, not of this call
+                    raise
+                self._tick()
 
     def close(self) -> None:
         self._source.close()

@@ -3,6 +3,8 @@ import queue
 import threading
 from typing import Any
 
+from ._changes import Changes
+
 LOG = logging.getLogger("coordinator")
 
 
@@ -17,28 +19,29 @@ class Log:
 
     def __init__(self, name: str) -> None:
         self._lines: "queue.SimpleQueue[Any]" = queue.SimpleQueue()
+        self._closed = False
         threading.Thread(target=self._write, name=name, daemon=True).start()
 
     def info(self, text: str, *args: Any) -> None:
         self._add(logging.INFO, text, *args)
 
-    def warning(self, text: str, *args: Any) -> None:
-        self._add(logging.WARNING, text, *args)
+    def warning(self, text: str, *args: Any, exc_info: Any = None) -> None:
+        self._add(logging.WARNING, text, *args, exc_info=exc_info)
 
     def close(self) -> None:
+        self._closed = True
         self._lines.put(None)
 
-    def _add(self, *line: Any) -> None:
-        if self._lines.qsize() < self.MAX_WAITING:
-            written = threading.Lock()
-            written.acquire()
-            self._lines.put((written, line))
-            written.acquire(timeout=self.PATIENCE)
+    def _add(self, *line: Any, exc_info: Any = None) -> None:
+        if self._lines.qsize() < self.MAX_WAITING and not self._closed:
+            written = Changes()
+            self._lines.put((written, line, exc_info))
+            written.wait(0, self.PATIENCE)
 
     def _write(self) -> None:
-        for written, line in iter(self._lines.get, None):
+        for written, line, exc_info in iter(self._lines.get, None):
             try:
-                LOG.log(*line)
+                LOG.log(*line, exc_info=exc_info)
             except Exception:  # of a handler of the application; the next line may succeed
                 pass
-            written.release()
+            written.notify()

@@ -1,22 +1,33 @@
 import asyncio
+import atexit
+import math
 import os
 import random
 import threading
-from typing import Any, Awaitable, Callable, Dict, Iterator, List, Optional, Sequence, Union
+from typing import Any, Awaitable, Callable, Dict, Iterator, List, Mapping, Optional, Sequence, Union
 from urllib.parse import urlsplit
 
+from ._changes import Changes
 from ._clock import LeaseClock
 from ._http import Transport
-from ._log import Log
+from ._limits import check_name, check_resource, checked_attributes, shortened
+from ._log import LOG, Log
+from ._standalone import StandaloneNode
 from ._state_machine import Grant, MembershipStateMachine
+from ._status import Primary, Status
 
 _CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machine is suspended
 _POLL = 0.1  # seconds between two looks at the lease in asyncio
-_CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease
+_CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
+_LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 
 
 class Superseded(Exception):
     """Another run has replaced this instance, or an operator has evicted it. This run must not join again."""
+
+
+class Rejected(ValueError):
+    """The cluster can never accept the check-ins of this instance, because a value is invalid."""
 
 
 class Lease:
@@ -40,10 +51,24 @@ class Lease:
         if self.must_stop():
             return True  # in a fork, another thread may have taken the lock forever
         until = member._clock() + seconds
-        with member._lock:
-            while not self.must_stop() and member._clock() < until:
-                member._changed.wait(min(until, self._grant.end, member._clock() + _CHECK) - member._clock())
-        return self.must_stop()
+        while True:
+            seen, now, grant = member._changes.count, member._clock(), self._grant
+            if self.must_stop() or now >= until:
+                return self.must_stop()
+            member._changes.wait(seen, min(until, grant.end, grant.stalls, now + _CHECK) - now)
+
+    def progress(self) -> None:
+        """Reports that the work advances: the member's `progress_deadline` begins again. Needs no network."""
+        self._grant.progress(self._member._clock())
+
+    @property
+    def signed_token(self) -> Optional[str]:
+        """The latest signed fencing token for the member's `signed_tokens_for`. Read it for every write.
+
+        None if the lease has ended, or the cluster can't sign.
+        """
+        member = self._member
+        return self._grant.signed_token if member._process == os.getpid() and member._holds(self._grant) else None
 
 
 class Member:
@@ -61,6 +86,10 @@ class Member:
 
     `ca`, `certificate`, `key` and `token_file` are paths of PEM files and of a file with an access token. They are read
     again for every request.
+
+    Work that doesn't call progress() for `progress_deadline` seconds must stop, and the instance is unelectable until it
+    has. `signed_tokens_for` names a resource that verifies signed tokens. With `standalone`, for development, there is
+    no cluster and every instance is primary.
     """
 
     def __init__(
@@ -74,7 +103,11 @@ class Member:
         ca: Optional[str] = None,
         certificate: Optional[str] = None,
         key: Optional[str] = None,
-        token_file: Optional[str] = None
+        token_file: Optional[str] = None,
+        labels: Optional[Mapping[str, str]] = None,
+        signed_tokens_for: Optional[str] = None,
+        progress_deadline: Optional[float] = None,
+        standalone: bool = False
     ):
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
         urls = nodes if isinstance(nodes, str) else " ".join(nodes or ())
@@ -82,81 +115,233 @@ class Member:
         self._nodes = node_urls(urls, "https" if ca or certificate or key else "http")
         if not pool or not instance or not self._nodes:
             raise ValueError("a member needs a pool, an instance and the URL of a node")
-        self._attributes: Dict[str, Any] = {"address": address, "priority": priority}
+        check_name("pool", pool, 253)
+        check_name("instance", instance, 128)
+        self._attributes: Dict[str, Any] = checked_attributes(address, priority, labels)
+        if signed_tokens_for is not None:
+            check_resource(signed_tokens_for)
+            self._attributes["fencingAudience"] = signed_tokens_for
+        if progress_deadline is not None and not progress_deadline > 0:
+            raise ValueError("progress_deadline must be above 0 seconds, was %r" % progress_deadline)
+        if not isinstance(standalone, bool):  # the text "false" would make every instance primary
+            raise ValueError("standalone must be True or False, was %r" % (standalone,))
+        self._progress_deadline = progress_deadline or math.inf
+        self._unelectable: Optional[str] = None  # until the `with` block begins
         self._clock = LeaseClock()
-        self._transport = Transport(ca, certificate, key, token_file)
-        # Guards the state machine. Not used as `with self._changed`: an exception of a signal handler could interrupt
-        # that, and leave it locked.
-        self._lock = threading.RLock()
-        self._changed = threading.Condition(self._lock)
+        self._transport: Union[Transport, StandaloneNode] = (
+            StandaloneNode(instance) if standalone else Transport(ca, certificate, key, token_file, self._tick)
+        )
+        self._lock = threading.RLock()  # guards the state machine
+        self._changes = Changes()
         self._process = 0  # that entered the `with` block
         self._worker: Optional[threading.Thread] = None  # that runs the body of the loop
+        self._working_epoch = 0  # whose work has begun last
+        self._listeners: List[Callable[[Optional[Primary]], Any]] = []
+        self._ended = False  # whether the check-ins have ended
 
     def __enter__(self) -> "Member":
-        if self._process:
-            raise RuntimeError("a member can be used only once")
-        self._process = os.getpid()
-        # Identifies this run. Not chosen earlier, because processes that are forked would share it.
-        incarnation = random.SystemRandom().randint(1, 2**63 - 1)
-        self._log = Log("coordinator-log-" + self._name)
-        self._machine = MembershipStateMachine(
-            self._pool, self._instance, self._nodes, incarnation, self._log, **self._attributes
-        )
-        self._thread = threading.Thread(target=self._run, name="coordinator-" + self._name, daemon=True)
-        self._log.info("%s: checking in at %s", self._name, ", ".join(self._nodes))
-        self._thread.start()
+        with self._lock:
+            if self._process:
+                raise RuntimeError("a member can be used only once")
+            # Identifies this run. Not chosen earlier, because processes that are forked would share it.
+            incarnation = random.SystemRandom().randint(1, 2**63 - 1)
+            self._log = Log("coordinator-log-" + self._name)
+            self._machine = MembershipStateMachine(
+                self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, **self._attributes
+            )
+            self._process = os.getpid()
+            if isinstance(self._transport, StandaloneNode):
+                self._log.warning("%s: standalone: there is no cluster, and every instance is primary", self._name)
+            else:
+                self._log.info("%s: checking in at %s", self._name, ", ".join(self._nodes))
+            self._machine.set_unelectable(self._clock(), self._unelectable)
+            self._start_thread("", self._run)
+            for listener in self._listeners:
+                self._start_thread("listener-", self._notify, listener)
+        atexit.register(self._leave, _CLEAN_UP)  # a daemon thread never reaches the end of its `with` block
         return self
 
-    def __exit__(self, *_: Any) -> None:
-        if self._process != os.getpid():
-            return  # a fork has no part in the membership
-        with self._lock:
-            self._machine.leave(self._clock())
-            self._wake()
-        while self._thread.is_alive():
-            with self._lock:
-                grant = self._machine.grant
-                if grant and not self._works_elsewhere():  # its work has not begun, or has just ended
-                    self._stopped(grant)
-            self._thread.join(_CHECK)
+    def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
+        if self._process == os.getpid() and isinstance(error, Exception) and not self._machine.over:
+            self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
+        self._leave(math.inf)
 
     def __iter__(self) -> Iterator[Lease]:
         while True:
             if self._process != os.getpid():
                 raise RuntimeError("a member works only in its `with` block, and only in the process that entered it")
+            seen = self._changes.count
             with self._lock:
                 lease = None if self._works_elsewhere() else self._next_lease()
-                if lease is None:
-                    if self._machine.over == "left":
-                        return
-                    self._changed.wait(_CHECK)
-                    continue
-                self._worker = threading.current_thread()
+                if lease is None and self._machine.over == "left":
+                    return
+            if lease is None:
+                self._changes.wait(seen, _CHECK)
+                continue
+            pause = _LINGER
             try:
                 yield lease
+                pause = 0.0
             finally:
-                self._stopped(lease._grant)
+                self._stopped(lease._grant, pause=pause)
+
+    def start(self, work: Callable[[Lease], Any]) -> "Member":
+        """For servers that own the main thread, without a `with` block: runs `work(lease)` in a thread of its own while
+        this instance is primary. Work that fails is logged, and runs again after a rest or on another instance.
+
+        The instance leaves at close(), or when the process ends normally.
+        """
+        self.__enter__()
+        self._start_thread("work-", self._work, work)
+        return self
+
+    def close(self) -> None:
+        """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in the thread of the work."""
+        if self._process == os.getpid() and self._worker is threading.current_thread():
+            with self._lock:
+                self._machine.leave(self._clock())
+                self._wake()
+        else:
+            self._leave(math.inf)
+
+    @property
+    def status(self) -> Status:
+        """The role of this instance, the primary, and why check-ins fail. Needs no network."""
+        if self._process != os.getpid():
+            return Status(unelectable_reason=self._unelectable)
+        with self._lock:
+            return self._machine.status(self._clock())
+
+    @property
+    def primary(self) -> Optional[Primary]:
+        """The primary of the pool with its address, as the last response showed it."""
+        return self.status.primary
+
+    def on_primary_change(self, listener: Callable[[Optional[Primary]], Any]) -> None:
+        """Calls the listener, in a thread of its own, whenever `primary` has changed. A slow one skips changes."""
+        with self._lock:
+            self._listeners.append(listener)
+            if self._process == os.getpid():
+                self._start_thread("listener-", self._notify, listener)
+
+    def unelectable(self, reason: str) -> None:
+        """Declares that this instance must not be primary. Its work must stop; then another instance takes over."""
+        self._set_unelectable(shortened(reason))
+
+    def electable(self) -> None:
+        """Declares that this instance may be primary again."""
+        self._set_unelectable(None)
+
+    def update(
+        self, *, address: Optional[str] = None, priority: Optional[int] = None, labels: Optional[Mapping[str, str]] = None
+    ) -> None:
+        """Changes what is given. `labels` replace all earlier ones."""
+        attributes = checked_attributes(address, priority, labels)
+        if self._process in (0, os.getpid()):
+            with self._lock:
+                self._attributes.update(attributes)
+                if self._process:
+                    self._machine.update(self._clock(), **attributes)
+                    self._wake()
+
+    def progress(self) -> None:
+        """Lease.progress(), for coroutines, which receive only the epoch."""
+        grant = self._machine.grant if self._process else None
+        if grant:
+            grant.progress(self._clock())
+
+    @property
+    def signed_token(self) -> Optional[str]:
+        """Lease.signed_token, for coroutines, which receive only the epoch."""
+        grant = self._machine.grant if self._process else None
+        return Lease(self, grant).signed_token if grant and grant.epoch == self._working_epoch else None
+
+    def _set_unelectable(self, reason: Optional[str]) -> None:
+        if self._process in (0, os.getpid()):
+            with self._lock:
+                self._unelectable = reason
+                if self._process:
+                    self._machine.set_unelectable(self._clock(), reason)
+                    self._wake()
+
+    def _leave(self, patience: float) -> None:
+        """If the work doesn't stop in time, the lease isn't released but expires."""
+        if self._process != os.getpid():
+            return  # a fork has no part in the membership
+        gives_up = self._clock() + patience
+        with self._lock:
+            self._machine.leave(self._clock())
+            self._wake()
+        while True:
+            seen = self._changes.count
+            with self._lock:
+                grant = self._machine.grant
+                if grant and not self._works_elsewhere():  # its work has not begun, or has just ended
+                    self._stopped(grant)
+                elif grant and self._clock() >= gives_up:
+                    self._log.warning("%s: the work has not stopped; its lease will expire", self._name)
+                    return
+                if self._ended:
+                    break
+            self._changes.wait(seen, _CHECK)
+        atexit.unregister(self._leave)
+        if not self._works_elsewhere():
+            self._log.close()
+
+    def _start_thread(self, kind: str, target: Callable[..., None], *args: Any) -> None:
+        threading.Thread(target=target, args=args, name="coordinator-" + kind + self._name, daemon=True).start()
+
+    def _work(self, work: Callable[[Lease], Any]) -> None:
+        try:
+            for lease in self:
+                try:
+                    work(lease)
+                except Exception as error:
+                    self._stopped(lease._grant, error)
+                    self._log.warning("%s: the error of the work:", self._name, exc_info=error)
+        except (Superseded, Rejected) as error:
+            self._log.warning("%s: never works again: %s", self._name, error)
+        finally:
+            self.close()
+
+    def _notify(self, listener: Callable[[Optional[Primary]], Any]) -> None:
+        known, ended = None, False
+        while not ended:
+            seen, ended, primary = self._changes.count, self._ended, self.primary
+            if primary != known:
+                known = primary
+                try:
+                    listener(primary)
+                except Exception:
+                    LOG.exception("%s: a listener has failed", self._name)
+            self._changes.wait(seen, 0 if ended else _CHECK)
+
+    def _holds(self, grant: Grant) -> bool:
+        return not grant.stopped and self._clock() < grant.end
 
     def _works_elsewhere(self) -> bool:
         """Whether another thread runs the body of the loop."""
         worker = self._worker
         return worker is not None and worker is not threading.current_thread() and worker.is_alive()
 
-    async def run(self, work: Callable[[int], Awaitable[Any]]) -> None:
+    async def run(self, work: Callable[[int], Awaitable[Any]], *, retry: bool = False) -> None:
         """For asyncio, without a `with` block: runs `work(epoch)` while this instance is primary, and cancels it when it
         must stop. It has ten seconds to clean up, or one after the end of the lease. Then it is cancelled again until it
         ends.
 
-        Ends only by an exception: that of the work, Superseded, or CancelledError if this task is cancelled.
+        Ends only by an exception: that of the work, Superseded, or CancelledError if this task is cancelled. With
+        `retry`, work that fails is logged instead, and runs again after a rest or on another instance.
         """
         self.__enter__()
         try:
             while True:
                 lease = self._next_lease()
                 if lease is None:
+                    if self._machine.over == "left":  # by close(), or because the process ends
+                        return
                     await asyncio.sleep(_POLL)
                     continue
-                task = asyncio.ensure_future(work(lease.epoch))
+                task = asyncio.ensure_future(_call(work, lease.epoch))
                 try:
                     while not task.done() and not lease.must_stop():
                         await asyncio.wait({task}, timeout=_POLL)
@@ -164,10 +349,15 @@ class Member:
                     try:
                         await self._cancel(task, lease._grant)
                     finally:
-                        self._stopped(lease._grant)
-                if not task.cancelled():
-                    task.result()  # raises the exception of the work
+                        error = task.exception() if task.done() and not task.cancelled() else None
+                        self._stopped(lease._grant, error)
+                if error and not (retry and isinstance(error, Exception)):
+                    self._log.warning("%s: leaves the pool because its work has failed", self._name)
+                    raise error
+                if error:
+                    self._log.warning("%s: the error of the work:", self._name, exc_info=error)
         finally:
+            self._worker = None
             # Not in the executor of the loop: while its threads are busy, this instance could become primary again.
             leave = threading.Thread(target=self.__exit__, name="coordinator-leave-" + self._name, daemon=True)
             leave.start()
@@ -176,6 +366,7 @@ class Member:
 
     async def _cancel(self, task: "asyncio.Future[Any]", grant: Grant) -> None:
         """Returns only when the task has ended, also if this one is cancelled meanwhile."""
+        grant.stop = grant.stop or not task.done()
         task.cancel()
         started = self._clock()
         cancelled = None
@@ -194,38 +385,58 @@ class Member:
         with self._lock:
             if self._machine.over == "superseded":
                 raise Superseded("another run has replaced this instance, or an operator has evicted it")
+            if self._machine.over == "rejected":
+                raise Rejected(self._machine.failure)
             grant = self._machine.grant
             if grant and grant.must_stop(self._clock()):
                 self._stopped(grant)
                 return None
-            return Lease(self, grant) if grant else None
+            if not grant:
+                return None
+            self._worker, self._working_epoch = threading.current_thread(), grant.epoch
+            return Lease(self, grant)
 
-    def _stopped(self, grant: Grant) -> None:
+    def _stopped(self, grant: Grant, error: Optional[BaseException] = None, pause: float = 0.0) -> None:
         if self._process != os.getpid():
             return  # a fork has no part in the membership
         with self._lock:
             self._worker = None
-            self._machine.stopped(self._clock(), grant)
+            releases = grant is self._machine.grant and not grant.must_stop(self._clock())
+            failure = _describe(error) if error else None
+            self._machine.stopped(self._clock(), grant, failure, began=grant.epoch == self._working_epoch)
+            if releases and pause:
+                self._machine.due = self._clock() + pause
             self._wake()
 
     def _wake(self) -> None:
         if not self._machine.in_flight:
             self._transport.interrupt()  # ends a long poll whose response is void
-        self._changed.notify_all()
+        self._changes.notify()
+
+    def _tick(self) -> None:
+        with self._lock:
+            self._machine.expire(self._clock())
+            if not self._machine.in_flight:
+                self._wake()
 
     def _run(self) -> None:
         while True:
+            seen = self._changes.count
             with self._lock:
                 request = self._machine.next_request(self._clock())
                 if self._machine.over:
-                    self._changed.notify_all()
-                    self._log.close()
+                    self._transport.close()
+                    self._ended = True
+                    self._changes.notify()
                     return
-                if request is None:
-                    pause = self._machine.due - self._clock()
-                    self._changed.wait(pause if 0 < pause < _CHECK else _CHECK)
-                    continue
-                self._transport.prepare(request)
+                pause = self._machine.due - self._clock()
+                if request:
+                    self._transport.prepare(request)
+                elif self._machine.grant and self._clock() >= self._machine.grant.end:
+                    pause = _CHECK  # until the work has stopped
+            if request is None:
+                self._changes.wait(seen, min(pause, _CHECK))
+                continue
             try:
                 answer = self._transport.send(request)
             except Exception as failed:  # of the network or of a file; the thread must continue
@@ -234,7 +445,16 @@ class Member:
             else:
                 with self._lock:
                     self._machine.answered(self._clock(), request, *answer)
-                    self._changed.notify_all()
+            self._changes.notify()
+
+
+async def _call(work: Callable[[int], Awaitable[Any]], epoch: int) -> None:
+    """Work that fails before its first `await` fails in its task too."""
+    await work(epoch)
+
+
+def _describe(error: BaseException) -> str:
+    return "%s: %s" % (type(error).__name__, error)
 
 
 def node_urls(text: str, scheme: str) -> List[str]:

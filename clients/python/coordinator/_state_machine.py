@@ -5,8 +5,12 @@ It follows the rules for clients in docs/concepts.md; clients/conformance tests 
 import json
 import math
 import random
+import re
 from typing import Any, Dict, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
+
+from ._limits import shortened
+from ._status import Primary, Status
 
 MAX_TIMEOUT = 20.0  # for a request; a node may delay its response for most of it, until something changes
 MAX_LEASE = 86400.0
@@ -15,23 +19,40 @@ MAX_RETRY_AFTER = 30.0
 STANDBY_PAUSE = 1.0  # between two check-ins that wait at a node for news
 LEAVE_PATIENCE = 5.0  # enough for the nodes to elect a leader
 TRANSIENT = (408, 429, 500, 502, 503, 504)
+MIN_WAIT, MAX_WAIT = 0.1, 16.0  # of a long poll
+SHORT_WAITS = 3600.0  # how long polls stay shorter after a proxy has ended one
+QUICK_WORK, STEADY_WORK = 1.0, 60.0  # work that returns earlier needs a rest; work that lasts longer resets the rests
+MAX_REST = 15.0
+
+
+class ConnectionClosed(OSError):
+    """A connection that had served earlier requests was closed without a response, as proxies do."""
 
 
 class Grant:
     """One grant of the lease. Once it has ended it never returns."""
 
-    def __init__(self, epoch: int, end: float):
+    def __init__(self, epoch: int, begin: float, end: float, progress_deadline: float):
         self.epoch = epoch
-        self.end = end
+        self.begin, self.end = begin, end
         self.stop = False  # the work was asked to stop
+        self.stopped = False
+        self.stalls = begin + progress_deadline  # unless the work reports progress
+        self.signed_token: Optional[str] = None
+        self._progress_deadline = progress_deadline
 
     def must_stop(self, now: float) -> bool:
-        return self.stop or now >= self.end
+        return self.stop or now >= self.end or now >= self.stalls
+
+    def progress(self, now: float) -> None:
+        if now < self.stalls:
+            self.stalls = now + self._progress_deadline
 
 
 class Request:
-    def __init__(self, node: str, path: str, body: Dict[str, Any], sent: float, timeout: float):
+    def __init__(self, node: str, path: str, body: Dict[str, Any], sent: float, timeout: float, wait: float = 0.0):
         self.node, self.path, self.body, self.sent, self.timeout = node, path, body, sent, timeout
+        self.wait = wait  # how long the node may delay its response
 
     @property
     def leaves(self) -> bool:
@@ -49,6 +70,13 @@ class Response:
         valid, following = int(body["leaseValidMs"]) / 1000, int(body["nextCheckInMs"]) / 1000
         self.valid = valid if 0 <= valid <= MAX_LEASE else 0.0
         self.next_check_in = min(max(following, MIN_PAUSE), 7200.0)
+        self.signed_token = str(body.get("signedFencingToken") or "")
+        self.next_in_line, self.paused = tuple(map(str, body.get("nextInLine") or ())), bool(body.get("paused"))
+        self.primary = None
+        known = body.get("primary") or {}
+        if known.get("instanceId"):
+            address, labels = str(known.get("address", "")), dict(known.get("labels") or {})
+            self.primary = Primary(str(known["instanceId"]), int(known["epoch"]), address, labels)
 
 
 class MembershipStateMachine:
@@ -57,11 +85,21 @@ class MembershipStateMachine:
     Call next_request() when `due`, and report what became of each request. Report the end of the work with stopped().
     """
 
-    def __init__(self, pool: str, instance: str, nodes: Sequence[str], incarnation: int, log: Any, **attributes: Any):
+    def __init__(
+        self,
+        pool: str,
+        instance: str,
+        nodes: Sequence[str],
+        incarnation: int,
+        log: Any,
+        progress_deadline: float = math.inf,
+        **attributes: Any
+    ):
         self.grant: Optional[Grant] = None  # kept until its work has stopped
         self.in_flight: Optional[Request] = None  # replaced when a later report voids its response
         self.due = 0.0
-        self.over = ""  # "left" or "superseded"
+        self.over = ""  # "left", "superseded" or "rejected"
+        self.failure: Optional[str] = None  # of the latest check-in
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
@@ -79,21 +117,34 @@ class MembershipStateMachine:
         self._gives_up = math.inf  # when leaving
         self._role = ""  # last logged role
         self._logged: Set[Tuple[str, str]] = set()  # failures logged since the last response
+        self._response: Optional[Response] = None  # the latest one
+        self._prompt = False  # whether the next response must not be delayed
+        self._renew_by = 0.0  # when the next renewal must be confirmed
+        self._interval = 0.0  # between check-ins, by the latest response
+        self._max_wait, self._short_until = MAX_WAIT, 0.0
+        self._cuts = 0  # long polls in a row that ended early without a response
+        self._progress_deadline = progress_deadline
+        self._unelectable: Optional[str] = None  # reason of the application
+        self._unfit: Optional[str] = None  # reason of this client: the work has stalled, failed or returned at once
+        self._fit_at = math.inf
+        self._rests = 0  # in a row
 
     def next_request(self, now: float) -> Optional[Request]:
         """Returns the request that is due, if any. Nothing is sent between the end of a lease and that of its work."""
-        self._expire(now)
+        self.expire(now)
         grant = self.grant
         if self.over or self.in_flight or now < self.due or (grant and now >= grant.end):
             return None
         self._seq += 1  # for every attempt, also a retry
         body: Dict[str, Any] = dict(self._identity, seq=str(self._seq))
-        verb, timeout = ":checkIn", MAX_TIMEOUT
+        verb, timeout, wait = ":checkIn", MAX_TIMEOUT, 0.0
         if self._leaving and not grant:
             verb, timeout = ":leave", 2.0
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
+            if self._unelectable_reason is not None:
+                body.update(electable=False, unelectableReason=self._unelectable_reason)
             if self._nonce:
                 body["nonce"] = str(self._nonce)
             if grant:
@@ -103,9 +154,13 @@ class MembershipStateMachine:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
                 body["holdingEpoch"] = "0"
-            if "holdingEpoch" in body and not (grant and grant.stop):
-                verb += "?wait=%dms" % (timeout * 800)
-        self.in_flight = Request(self._nodes[0], self._path + verb, body, now, max(timeout, MIN_PAUSE))
+            if "holdingEpoch" in body and not self._prompt and not (grant and grant.stop):
+                # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
+                wait = min(self._max_wait, timeout * 0.8, (self._renew_by if grant else self._fit_at) - now)
+                wait = wait if wait >= MIN_WAIT else 0.0
+                verb += "?wait=%dms" % (wait * 1000) if wait else ""
+        self._prompt = False
+        self.in_flight = Request(self._nodes[0], self._path + verb, body, now, max(timeout, MIN_PAUSE), wait)
         return self.in_flight
 
     def answered(self, now: float, request: Request, status: int, retry_after: str, text: str) -> None:
@@ -114,6 +169,11 @@ class MembershipStateMachine:
             return
         if request.leaves and status not in TRANSIENT:  # also if it is rejected
             self.over, self.in_flight = "left", None
+        elif status == 400 and not self._response and '"INVALID_FIELD"' in text:
+            self.over, self.in_flight, self.failure = "rejected", None, _message(text)
+            self._log.warning("%s: the cluster can never accept this instance: %s", self._name, self.failure)
+        elif status in (502, 504) and self._shortens_waits(now, request, certain=status == 504):
+            self._repeat(now)
         elif status != 200:
             delay = float(retry_after) if retry_after.isdecimal() else 0.0
             # Other errors need a correction by the operator.
@@ -130,17 +190,68 @@ class MembershipStateMachine:
 
     def failed(self, now: float, request: Request, why: Exception) -> None:
         """There was no response."""
-        if request is self.in_flight:
+        if request is not self.in_flight:
+            return
+        if self._shortens_waits(now, request, certain=False):
+            self._repeat(now)
+        elif isinstance(why, ConnectionClosed) and now - request.sent < 1:  # while it was idle
+            self._repeat(now, prompt=self._prompt or not request.wait)
+        elif isinstance(why, ConnectionClosed):  # the node may have failed, for all of its clients
+            self._repeat(now + self._spread(now))
+        else:
             self._retry(now, str(why) or type(why).__name__, type(why).__name__, 0.0)
 
-    def stopped(self, now: float, grant: Grant) -> None:
+    def stopped(self, now: float, grant: Grant, failure: Optional[str] = None, began: bool = True) -> None:
         """The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop."""
-        self._expire(now)
+        self.expire(now)
+        if grant.stopped:
+            return
+        asked, lasted = grant.must_stop(now), now - grant.begin
+        grant.stop = grant.stopped = True
+        if began:
+            self._work_ended(now, grant.epoch, lasted, asked, failure)
         if grant is self.grant:
-            self._released = 0 if grant.must_stop(now) else grant.epoch
-            grant.stop = True
+            if self._unfit and self._fit_at == math.inf:  # it has stalled
+                self._fit_at = now + 1
+            self._released = 0 if asked else grant.epoch
             self.grant, self._known = None, True
             self._send_now(now)
+
+    def update(self, now: float, **attributes: Any) -> None:
+        """Changes these attributes."""
+        changed = {name: value for name, value in {**self._attributes, **attributes}.items() if value}
+        if changed != self._attributes:
+            self._attributes = changed
+            self._report_soon(now)
+
+    def set_unelectable(self, now: float, reason: Optional[str]) -> None:
+        """Asks the work to stop, and reports the reason. None: the instance is electable again."""
+        if reason != self._unelectable:
+            self._unelectable = reason
+            if reason is not None and self.grant:
+                self.grant.stop = True
+            self._report_soon(now)
+            self._log.info("%s: %s", self._name, "electable" if reason is None else "unelectable: " + reason)
+
+    def status(self, now: float) -> Status:
+        response, grant = self._response, self.grant
+        holds = grant is not None and now < grant.end
+        role, reason = ("UNKNOWN", "") if not response else (response.role[5:], response.reason[12:])
+        if self.over:
+            role = "SUPERSEDED" if self.over == "superseded" else "CLOSED"
+        elif grant and holds:
+            role = "DRAINING" if grant.must_stop(now) else "PRIMARY"
+        elif response and role not in ("STANDBY", "UNELECTABLE"):
+            role = "STANDBY"
+        if not response:
+            return Status(role, failure=self.failure, unelectable_reason=self._unelectable_reason)
+        primary = response.primary
+        if self.over or (primary and primary.epoch == self._highest and not holds):  # its own lease, which has ended
+            primary = None
+        reason = reason if response.role == "ROLE_" + role else ""
+        return Status(
+            role, reason, primary, response.next_in_line, response.paused, self.failure, self._unelectable_reason
+        )
 
     def leave(self, now: float) -> None:
         """Asks the work to stop. Then the cluster is informed."""
@@ -154,19 +265,79 @@ class MembershipStateMachine:
 
     def _send_now(self, now: float) -> None:
         self.in_flight = None  # its response is void from now on
-        self.due, self._failures = now, 0
+        self.due, self._failures, self._prompt = now, 0, True
 
-    def _expire(self, now: float) -> None:
-        if self.grant and now >= self.grant.end and not self.grant.stop:
+    def _report_soon(self, now: float) -> None:
+        """Only a long poll is ended for a changed report. So frequent changes can't prevent all renewals."""
+        self._prompt = True
+        if self.in_flight.wait if self.in_flight else not self._failures:
+            self._send_now(now)
+
+    def _repeat(self, due: float, prompt: bool = True) -> None:
+        """The node isn't at fault: the next request goes there too, and nothing is logged."""
+        self.in_flight, self.due, self._prompt = None, due, prompt
+
+    @property
+    def _unelectable_reason(self) -> Optional[str]:
+        return self._unfit if self._unelectable is None else self._unelectable
+
+    def expire(self, now: float) -> None:
+        """Applies the deadlines that have passed. Call it regularly, also while a request is under way."""
+        grant = self.grant
+        if grant and now >= grant.end and not grant.stop:
             self._log.warning("%s: the lease has ended", self._name)
-            self.grant.stop = True
+            grant.stop = True
+        if grant and grant.stalls <= now < grant.end and not self._unfit:
+            grant.stop = True
+            self._unfit = "the work has made no progress for %g s" % self._progress_deadline
+            self._report_soon(now)
+            self._log.warning("%s: %s, and must stop", self._name, self._unfit)
+        if now >= self._fit_at:
+            self._unfit, self._fit_at, self._prompt = None, math.inf, True
+        if now >= self._short_until:
+            self._max_wait = MAX_WAIT
+
+    def _work_ended(self, now: float, epoch: int, lasted: float, asked: bool, failure: Optional[str]) -> None:
+        """After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time."""
+        how = "has failed" if failure else "has stopped" if asked else "has ended"
+        line = "the work of epoch %d %s after %.1f s%s" % (epoch, how, lasted, ": " + failure if failure else "")
+        rests = not asked and (failure is not None or lasted < QUICK_WORK)
+        if lasted >= STEADY_WORK or not (asked or rests):
+            self._rests = 0
+        if rests:
+            rest = min(MAX_REST, 2 ** min(self._rests, 10))
+            self._rests += 1
+            self._unfit, self._fit_at = shortened(line), now + rest
+            if self._rests > 1:
+                line += "; unelectable for %d s. The lease is held only while the work runs" % rest
+        (self._log.warning if failure or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
+
+    def _shortens_waits(self, now: float, request: Request, certain: bool) -> bool:
+        """Halves the long polls if a proxy has ended this one. A node that fails looks the same, but only once."""
+        lasted = now - request.sent
+        if request.wait <= 1 or not 1 <= lasted < min(request.wait + 1, request.timeout):
+            return False
+        self._cuts += 1
+        if not certain and self._cuts < 2:
+            return False
+        self._max_wait, self._short_until, self._cuts = max(1.0, request.wait / 2), now + SHORT_WAITS, 0
+        line = "%s: a request to %s was ended after %.0f s; long polls now last %.0f s"
+        self._log.info(line, self._name, request.node, lasted, self._max_wait)
+        return True
+
+    def _spread(self, now: float) -> float:
+        """Pause before a new connection, so that the clients of a failed node don't arrive at once. Primaries first."""
+        unit = min(1.0, self._interval / 15)
+        if self.grant:
+            return random.uniform(0, max(0.0, min(unit, (self.grant.end - now) / 8)))
+        return 0.0 if self._leaving else unit * (random.random() if self._released else random.uniform(1, 5))
 
     def _end(self, now: float) -> None:
         if self.grant:
             self.grant.stop, self.grant.end = True, min(self.grant.end, now)
 
     def _apply(self, now: float, request: Request, response: Response) -> None:
-        self._expire(now)
+        self.expire(now)
         if self._logged:
             self._log.info("%s: %s responds", self._name, request.node)
             self._logged.clear()
@@ -176,6 +347,10 @@ class MembershipStateMachine:
             self._role = response.role
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
+        news = _epoch(response) != _epoch(self._response)
+        self._response, self.failure, self._interval = response, None, self.due - request.sent
+        if request.wait and now - request.sent >= request.wait:
+            self._cuts = 0
         challenged = response.reason == "ROLE_REASON_PROVE_INCARNATION"
         self._nonce = response.nonce if challenged else 0
         self._challenges = self._challenges + 1 if challenged else 0
@@ -189,9 +364,14 @@ class MembershipStateMachine:
             self._known = self._known or not challenged
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
-            elif response.role == "ROLE_STANDBY" and not challenged:
-                self.due = min(self.due, now + STANDBY_PAUSE)
+            elif not challenged:
+                # A change between two long polls is noticed late, so the gap is short.
+                pause = request.sent + STANDBY_PAUSE - now if request.wait or self._fit_at <= now + 1 else 0.0
+                self.due = min(self.due, now + max(pause, MIN_PAUSE), max(self._fit_at, now + MIN_PAUSE))
         # A role of a later release grants nothing, and a lease that is held continues to its end.
+        if self._prompt:  # the report has changed meanwhile
+            self.due = min(self.due, now + MIN_PAUSE)
+        self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
 
     def _apply_primary(self, now: float, request: Request, response: Response) -> None:
         draining, end = response.role == "ROLE_DRAINING", request.sent + response.valid
@@ -200,7 +380,8 @@ class MembershipStateMachine:
             if now < grant.end:
                 grant.end = max(grant.end, end)
             grant.stop = grant.stop or draining
-        elif response.epoch <= self._highest or draining or self._leaving:  # ended here, or ends before it begins
+        elif response.epoch <= self._highest or draining or self._leaving or self._unelectable_reason is not None:
+            # It has ended here, or ends before it begins.
             if response.epoch > self._highest:
                 self._end(now)
             self._known, self._highest = True, max(self._highest, response.epoch)
@@ -209,15 +390,23 @@ class MembershipStateMachine:
         elif now < end:
             self._end(now)  # the work of an older grant may still be stopping
             self._highest = response.epoch
-            self.grant = Grant(response.epoch, end)
+            self.grant = Grant(response.epoch, now, end, self._progress_deadline)
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late
+        grant = self.grant
+        if grant and grant.epoch == response.epoch:
+            grant.signed_token = response.signed_token or grant.signed_token
+            self._renew_by = self.due
+            wait = min(self._max_wait, self._interval / 2)
+            if wait >= MIN_WAIT and not grant.stop:
+                self.due -= wait  # the next renewal is a long poll that ends when the interval does
 
     def _retry(self, now: float, why: str, kind: str, delay: float) -> None:
         """Selects the next node."""
-        self._expire(now)
-        leaves, node = self.in_flight and self.in_flight.leaves, self._nodes[0]
-        self.in_flight = None
+        self.expire(now)
+        request, node = self.in_flight, self._nodes[0]
+        leaves = request and request.leaves
+        self.in_flight, self._prompt = None, True
         self._nodes.append(self._nodes.pop(0))
         self._failures += 1
         if leaves:
@@ -226,16 +415,24 @@ class MembershipStateMachine:
             if now >= self._gives_up:
                 self.over = "left"  # a lease that the cluster still knows ends at its deadline
             return
+        self.failure = "no check-in at %s: %s" % (node, why)
         if (node, kind) not in self._logged:
             self._logged.add((node, kind))
-            self._log.warning("%s: no check-in at %s: %s", self._name, node, why)
+            self._log.warning("%s: %s", self._name, self.failure)
         pause = min(MAX_PAUSE, MIN_PAUSE * 2 ** min(self._failures, 10)) * random.uniform(0.5, 1)
+        if self._failures == 1 and request and now < request.sent + request.timeout:  # timeouts are spread already
+            pause = max(pause, self._spread(now))
         left = self.grant.end - now if self.grant else math.inf
         self.due = now + max(MIN_PAUSE / 2, min(pause + min(delay, MAX_RETRY_AFTER), left / 8))
+
+
+def _epoch(response: Optional[Response]) -> int:
+    return response.primary.epoch if response and response.primary else 0
 
 
 def _message(text: str) -> str:
     try:
         return str(json.loads(text)["message"])[:300]
     except (ValueError, LookupError, TypeError, RecursionError):
-        return text[:300]  # not a response of Coordinator
+        title = re.search(r"<(?:title|h1)>([^<]*)", text)  # not a response of Coordinator, but the page of a proxy
+        return " ".join((title.group(1) if title else text).split())[:300]

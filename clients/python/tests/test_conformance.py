@@ -5,19 +5,23 @@ import unittest
 from pathlib import Path
 
 from coordinator._clock import LeaseClock
-from coordinator._state_machine import MembershipStateMachine
+from coordinator._state_machine import ConnectionClosed, MembershipStateMachine
 
-TABLE = json.loads((Path(__file__).resolve().parents[2] / "conformance" / "cases.json").read_text("utf-8"))
+FOLDER = Path(__file__).resolve().parents[2] / "conformance"
+TABLE = json.loads((FOLDER / "cases.json").read_text("utf-8"))
+TABLE["cases"] += json.loads((FOLDER / "abilities.json").read_text("utf-8"))["cases"]
 NODES = ["http://n1", "http://n2", "http://n3"]
 
 
 class Run:
     """One case: the client with scripted nodes and clocks."""
 
-    def __init__(self):
+    def __init__(self, progress_deadline):
         self.monotonic, self.uptime = 1000.0, 5000.0
         self.clock = LeaseClock(lambda: self.monotonic, lambda: self.uptime)
-        self.machine = MembershipStateMachine("billing", "billing-1", NODES, 5, logging.getLogger("coordinator"))
+        self.machine = MembershipStateMachine(
+            "billing", "billing-1", NODES, 5, logging.getLogger("coordinator"), progress_deadline
+        )
         self.sent = []
         self.expected = 0  # number of requests that the case has named
         self.grants = []
@@ -37,6 +41,7 @@ class Run:
 
     def advance(self, seconds, until_request=False):
         end = self.monotonic + seconds
+        self.poll()
         while not (until_request and len(self.sent) > self.expected):
             waiting = self.machine.in_flight
             wake = (waiting.sent + waiting.timeout if waiting else self.machine.due) - self.clock()
@@ -57,7 +62,9 @@ class Run:
         elif "body" in step:
             self.machine.answered(now, request, 200, "", step["body"])
         elif "status" in step:
-            self.machine.answered(now, request, step["status"], step.get("retryAfter", ""), "")
+            self.machine.answered(now, request, step["status"], step.get("retryAfter", ""), step.get("error", ""))
+        elif step["fail"] == "closed":
+            self.machine.failed(now, request, ConnectionClosed())
         else:
             self.machine.failed(now, request, OSError(step["fail"]))
         self.poll()
@@ -78,7 +85,9 @@ class Run:
             self.expected += 1
             for name, value in step["request"].items():
                 if name == "node":
-                    assert request.node != self.sent[0].node
+                    assert (request.node == self.sent[0].node) == (value == "same")
+                elif name == "wait":
+                    assert value[0] <= request.wait <= value[1] + 1e-3, "waits %s" % request.wait
                 elif name == "leave":
                     assert request.leaves == bool(value)
                 else:
@@ -95,6 +104,20 @@ class Run:
             self.outcome(step, self.sent[step["to"] - 1 if "to" in step else -1])
         elif "works" in step:
             assert self.works() == step["works"], "works in epoch %d" % self.works()
+        elif "hold" in step:
+            self.advance(self.sent[-1].wait)
+        elif "unelectable" in step:
+            self.machine.set_unelectable(self.clock(), step["unelectable"])
+        elif "update" in step:
+            self.machine.update(self.clock(), **step["update"])
+        elif "progress" in step:
+            self.machine.grant.progress(self.clock())
+        elif "shows" in step:
+            status = self.machine.status(self.clock())
+            shown = {"role": status.role, "reason": status.reason, "fails": status.failure is not None}
+            shown["primary"] = status.primary and status.primary.address
+            shown["signedToken"] = self.machine.grant and self.machine.grant.signed_token
+            assert {name: shown[name] for name in step["shows"]} == step["shows"], shown
         elif "pass" in step:
             self.advance(step["pass"])
             self.expected = len(self.sent)
@@ -106,7 +129,7 @@ class Run:
         elif "setUptime" in step:
             self.uptime += step["setUptime"]
         elif "stopped" in step:
-            self.machine.stopped(self.clock(), self.machine.grant)
+            self.machine.stopped(self.clock(), self.machine.grant, step.get("failure"))
         elif "leave" in step:
             self.machine.leave(self.clock())
         else:
@@ -115,7 +138,7 @@ class Run:
 
 def _test(case):
     def test(self):
-        run = Run()
+        run = Run(case.get("progressDeadline", float("inf")))
         for number, step in enumerate(case["steps"], 1):
             try:
                 run.check(step)

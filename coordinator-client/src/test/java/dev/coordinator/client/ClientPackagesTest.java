@@ -57,17 +57,19 @@ final class ClientPackagesTest {
         Files.writeString(folder.resolve("package.json"), "{\"type\": \"module\"}");
 
         succeed(
-                "npm",
-                "install",
-                "--offline",
-                "--install-links",
+                "sh",
+                "-c",
+                "npm install --offline \"./$(npm pack --silent \"$0\")\"",
                 CLIENTS.resolve("node").toString());
 
+        assertThat(Files.isSymbolicLink(folder.resolve("node_modules/coordinator-client")))
+                .isFalse();
         assertThat(folder.resolve("node_modules/coordinator-client/index.d.ts")).exists();
         Files.writeString(
                 folder.resolve("a.js"),
                 "import { Member, SupersededError } from 'coordinator-client';\nnew Member('pool', 'a');\n");
         succeed("node", "a.js");
+        succeed("node", "-e", "new (require('coordinator-client').Member)('pool', 'a')");
     }
 
     private void succeed(String... command) throws IOException {

@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The programs of docs/clients, and how to run each. All but that of bash use the packages in clients. */
+/** The programs of clients/examples, and how to run each. All but that of bash use the packages in clients. */
 enum ExampleClient {
     PYTHON("python3", "member.py"),
     NODE("node", "member.mjs"),
     GO("go", "member.go"),
     BASH("jq", "member.sh");
 
-    static final Path FOLDER = Path.of("..", "docs", "clients").toAbsolutePath().normalize();
+    static final Path FOLDER =
+            Path.of("..", "clients", "examples").toAbsolutePath().normalize();
 
     /** Shared with the tests of coordinator-client, because the first compilation of Go's libraries is slow. */
     private static final Path GO_CACHE =

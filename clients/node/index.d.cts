@@ -1,0 +1,111 @@
+/** The right to work as primary. */
+export interface Lease {
+  /** Fencing token: pass it to everything that the work writes. */
+  readonly epoch: number;
+  /**
+   * Aborted when the work must stop: the lease has ended, or the cluster hands it over. `signal.aborted` is exact, also
+   * when a busy event loop delays the event.
+   */
+  readonly signal: AbortSignal;
+  /** The same as `signal.aborted`. Needs no network. */
+  mustStop(): boolean;
+  /** Reports that the work advances: the member's `progressDeadlineMs` begins again. Needs no network. */
+  progress(): void;
+  /**
+   * Returns the latest signed fencing token for the member's `signedTokensFor`. Call it for every write. Undefined if
+   * the lease has ended, or the cluster can't sign.
+   */
+  signedToken(): string | undefined;
+}
+
+/** Primary of a pool as the last response showed it. It may have changed since. */
+export interface Primary {
+  readonly instance: string;
+  readonly epoch: number;
+  readonly address: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** State of a member, for health pages and logs. Only the lease decides whether work may run. */
+export interface Status {
+  readonly role: 'UNKNOWN' | 'PRIMARY' | 'DRAINING' | 'STANDBY' | 'UNELECTABLE' | 'SUPERSEDED' | 'CLOSED';
+  /** For the role, as the cluster names it, such as ANOTHER_HOLDS. */
+  readonly reason: string;
+  readonly primary: Primary | null;
+  /** Instances that would take over, best first. */
+  readonly nextInLine: readonly string[];
+  /** Whether an operator has suspended automatic failovers. */
+  readonly paused: boolean;
+  /** Why the latest check-in has failed. */
+  readonly failure: string | null;
+  /** What this instance reports. */
+  readonly unelectableReason: string | null;
+}
+
+/** What an instance reports about itself. */
+export interface Attributes {
+  /** Address of the application, shown to others. */
+  address?: string;
+  /** Instances with a higher priority are preferred. */
+  priority?: number;
+  /** At most 16. */
+  labels?: Readonly<Record<string, string>>;
+}
+
+export interface MemberOptions extends Attributes {
+  /** URLs of the cluster, as a list or as one text. Default: the variable COORDINATOR_URLS. */
+  nodes?: string | readonly string[];
+  /** Work that doesn't call `lease.progress()` for this time must stop. The instance is unelectable until it has. */
+  progressDeadlineMs?: number;
+  /** Name of a resource that verifies signed fencing tokens. */
+  signedTokensFor?: string;
+  /** For development: there is no cluster, and every instance is primary. */
+  standalone?: boolean;
+  /** Paths of PEM files, and of a file with an access token. They are read again for every request. */
+  ca?: string;
+  certificate?: string;
+  key?: string;
+  tokenFile?: string;
+  /**
+   * Default: standard error, without blocking. While another logger blocks, as `console` does on a paused terminal, the
+   * event loop stands still, and no signal is aborted.
+   */
+  logger?: Pick<Console, 'info' | 'warn'>;
+}
+
+/**
+ * Instance of a pool.
+ *
+ * `for await (const lease of member)` waits until this instance is primary. The instance holds the lease for as long as
+ * the body of the loop runs. If the body ends early, another instance takes over. The end of the loop leaves the pool.
+ */
+export class Member implements AsyncIterable<Lease> {
+  constructor(pool: string, instance: string, options?: MemberOptions);
+  [Symbol.asyncIterator](): AsyncGenerator<Lease, void, void>;
+  /**
+   * Runs the work whenever this instance is primary, until leave() is called. Unlike the loop, it expects that work
+   * throws when its signal is aborted. Other errors end the membership and are thrown again. With `retry` they are
+   * logged instead, and the work runs again after a rest or on another instance.
+   */
+  run(work: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
+  /** Stops the work, releases the lease and ends the loop. */
+  leave(): void;
+  /** The role of this instance, the primary, and why check-ins fail. Needs no network. */
+  get status(): Status;
+  /** The primary of the pool with its address. */
+  get primary(): Primary | null;
+  /** Calls the listener whenever `primary` has changed. Returns a function that removes it. */
+  onPrimaryChange(listener: (primary: Primary | null) => unknown): () => void;
+  /** Declares that this instance must not be primary. Its work must stop; then another instance takes over. */
+  unelectable(reason: string): void;
+  /** Declares that this instance may be primary again. */
+  electable(): void;
+  /** Changes what is given. `labels` replace all earlier ones. */
+  update(attributes: Attributes): void;
+}
+
+/** The cluster can never accept the check-ins of this instance, because a value is invalid. */
+export class RejectedError extends Error {}
+
+/** Another run has replaced this instance, or an operator has evicted it. This run must not join again. */
+export class SupersededError extends Error {}

@@ -1,0 +1,80 @@
+// Limits of the fields of a check-in. A value outside of them could never be accepted.
+'use strict';
+
+const MAX_TEXT = 256;
+
+/**
+ * @param {string} field
+ * @param {string} name
+ * @param {number} limit
+ */
+function checkName(field, name, limit) {
+  const allowed = name.length <= limit && /^(?!\/)[A-Za-z0-9._:/-]+(?<!\/)$/.test(name);
+  check(allowed, field, `1 to ${limit} of [A-Za-z0-9._:/-] without a slash at either end`, name);
+}
+
+/** @param {string} resource */
+function checkResource(resource) {
+  const allowed = /^[A-Za-z0-9._~:/?#@!$&'()*+,;=%[\]-]{1,256}$/.test(resource);
+  check(allowed, 'signedTokensFor', '1 to 256 characters that are allowed in a URI', resource);
+}
+
+/**
+ * Returns those that are given, as fields of a check-in.
+ *
+ * @param {import('../index.cjs').Attributes} attributes
+ * @returns {Record<string, unknown>}
+ */
+function checkedAttributes({ address, priority, labels }) {
+  /** @type {Record<string, unknown>} */
+  const fields = {};
+  if (address != null) {
+    checkText('address', address);
+    fields.address = address;
+  }
+  if (priority != null) {
+    const number = Number(priority); // may be the text of a variable
+    check(Number.isInteger(number) && Math.abs(number) <= 1e6, 'priority', 'from -1000000 to 1000000', priority);
+    fields.priority = number;
+  }
+  if (labels != null) {
+    const entries = Object.entries(labels).sort();
+    check(entries.length <= 16, 'the number of labels', 'at most 16', entries.length);
+    for (const [key, value] of entries) {
+      check(/^[A-Za-z0-9._/-]{1,63}$/.test(key), 'the key of a label', '1 to 63 of [A-Za-z0-9._/-]', key);
+      checkText(`label ${key}`, value);
+    }
+    fields.labels = Object.fromEntries(entries);
+  }
+  return fields;
+}
+
+/**
+ * Returns a reason that a node accepts. It often is the text of an error, so it is never refused.
+ *
+ * @param {unknown} reason
+ * @returns {string}
+ */
+function shortened(reason) {
+  return String(reason).replace(/\s+/g, ' ').trim().slice(0, MAX_TEXT).replace(/\p{C}/gu, '?');
+}
+
+/**
+ * @param {string} field
+ * @param {unknown} text
+ */
+function checkText(field, text) {
+  check(typeof text === 'string' && [...text].length <= MAX_TEXT, field, 'a text of at most 256 characters', text);
+}
+
+/**
+ * @param {boolean} allowed
+ * @param {string} field
+ * @param {string} rule
+ * @param {unknown} value
+ */
+function check(allowed, field, rule, value) {
+  if (!allowed) throw new TypeError(`${field} must be ${rule}, was '${String(value).slice(0, 300)}'`);
+}
+
+module.exports = { check, checkedAttributes, checkName, checkResource, shortened };

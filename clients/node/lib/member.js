@@ -1,0 +1,330 @@
+// The public classes. index.d.cts describes them.
+'use strict';
+
+const { randomBytes } = require('node:crypto');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { isDeepStrictEqual } = require('node:util');
+const { leaseClock } = require('./clock.js');
+const { Connection, send } = require('./http.js');
+const { check, checkedAttributes, checkName, checkResource, shortened } = require('./limits.js');
+const { flush, standardError } = require('./log.js');
+const { standaloneNode } = require('./standalone.js');
+const { MembershipStateMachine } = require('./state-machine.js');
+
+/** @import { Attributes, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
+/**
+ * @typedef {object} Grant
+ * @property {number} epoch
+ * @property {number} end
+ * @property {number} stalls
+ * @property {boolean} stopped
+ * @property {string} signedToken
+ * @property {(now: number) => boolean} mustStop
+ * @property {(now: number) => void} progress
+ */
+
+const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
+
+class SupersededError extends Error {
+  name = 'SupersededError';
+
+  constructor() {
+    super('another run has replaced this instance, or an operator has evicted it');
+  }
+}
+
+class RejectedError extends Error {
+  name = 'RejectedError';
+}
+
+class Member {
+  #clock = leaseClock();
+  #change = new AbortController(); // aborted and replaced whenever the state machine has changed
+  /** @type {AbortController | null} */
+  #call = null; // the request that is under way
+  #connection = new Connection();
+  #leaving = false;
+  #started = false;
+  #failure = ''; // of the work that has just ended
+  /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
+  #listeners = new Map(); // with what each has received last
+  #name; #nodes; #machine; #files; #logger; #standalone;
+
+  /**
+   * @param {string} pool
+   * @param {string} instance
+   * @param {MemberOptions} options
+   */
+  constructor(pool, instance, options = {}) {
+    const { nodes = [], ca, certificate, key, tokenFile, logger = standardError } = options;
+    const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false } = options;
+    this.#name = `${pool}/${instance}`;
+    const urls = [nodes].flat().join(' ') || process.env.COORDINATOR_URLS || 'localhost:7402';
+    this.#nodes = nodeUrls(urls, ca || certificate || key ? 'https' : 'http');
+    if (!pool || !instance || !this.#nodes.length) {
+      throw new TypeError('a member needs a pool, an instance and the URL of a node');
+    }
+    checkName('pool', String(pool), 253);
+    checkName('instance', String(instance), 128);
+    const attributes = checkedAttributes(options);
+    if (signedTokensFor !== undefined) {
+      checkResource(signedTokensFor);
+      attributes.fencingAudience = signedTokensFor;
+    }
+    check(progressDeadlineMs > 0, 'progressDeadlineMs', 'above 0', progressDeadlineMs);
+    // The text 'false' would make every instance primary.
+    check(typeof standalone === 'boolean', 'standalone', 'a boolean', standalone);
+    const incarnation = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n; // identifies this run
+    // The logger of an application can block. So it is called after the signals have been aborted.
+    /** @type {(level: 'info' | 'warn') => (...line: unknown[]) => unknown} */
+    const later = (level) => (...line) => setImmediate(() => logger[level](...line));
+    this.#logger = { info: later('info'), warn: later('warn') };
+    this.#machine = new MembershipStateMachine(
+      pool, instance, this.#nodes, incarnation, attributes, this.#logger, Number(progressDeadlineMs));
+    this.#files = { ca, certificate, key, tokenFile };
+    this.#standalone = standalone ? standaloneNode(String(instance)) : null;
+  }
+
+  /** @returns {AsyncGenerator<Lease, void, void>} */
+  async *[Symbol.asyncIterator]() {
+    if (this.#started) throw new Error('a member can be used only once');
+    this.#started = true;
+    if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
+    else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
+    const checkIns = this.#checkIn();
+    try {
+      while (!this.#leaving && !this.#machine.over) {
+        await flush(); // before the work begins
+        const grant = this.#grant;
+        if (!grant) {
+          if (!this.#leaving && !this.#machine.over) await this.#pause(CHECK);
+        } else if (grant.mustStop(this.#clock())) {
+          this.#stopped(grant, false); // has ended before its work began
+        } else {
+          const stop = new AbortController(), guard = this.#guard(grant, stop);
+          try {
+            yield this.#lease(grant, stop);
+          } finally {
+            this.#stopped(grant, true);
+            await guard;
+          }
+        }
+      }
+      if (this.#machine.over === 'superseded') throw new SupersededError();
+      if (this.#machine.over === 'rejected') throw new RejectedError(String(this.#machine.failure));
+    } finally {
+      if (!this.#machine.over) this.#logger.info(`${this.#name}: leaves the pool`);
+      this.leave();
+      if (this.#grant) this.#stopped(this.#grant, false);
+      await checkIns;
+      await flush();
+    }
+  }
+
+  /**
+   * @param {(lease: Lease) => Promise<unknown>} work
+   * @param {{ retry?: boolean }} options
+   * @returns {Promise<void>}
+   */
+  async run(work, { retry = false } = {}) {
+    for await (const lease of this) {
+      try {
+        await work(lease);
+      } catch (error) {
+        if (lease.mustStop()) {
+          const aborted = /** @type {Error | undefined} */ (error)?.name === 'AbortError';
+          if (!aborted) this.#logger.warn(`${this.#name}: the work stopped with an error:`, error);
+          continue;
+        }
+        this.#failure = String(error) || 'an error';
+        if (!retry) throw error;
+        this.#logger.warn(`${this.#name}: the error of the work:`, error);
+      }
+    }
+  }
+
+  leave() {
+    this.#leaving = true;
+    this.#machine.leave(this.#clock());
+    this.#wake();
+  }
+
+  /** @returns {Status} */
+  get status() {
+    return /** @type {Status} */ (this.#machine.status(this.#clock()));
+  }
+
+  /** @returns {Primary | null} */
+  get primary() {
+    return this.status.primary;
+  }
+
+  /**
+   * @param {(primary: Primary | null) => unknown} listener
+   * @returns {() => void}
+   */
+  onPrimaryChange(listener) {
+    this.#listeners.set(listener, null);
+    this.#wake();
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** @param {string} reason */
+  unelectable(reason) {
+    this.#machine.setUnelectable(this.#clock(), shortened(reason));
+    this.#wake();
+  }
+
+  electable() {
+    this.#machine.setUnelectable(this.#clock(), null);
+    this.#wake();
+  }
+
+  /** @param {Attributes} attributes */
+  update(attributes) {
+    this.#machine.update(this.#clock(), checkedAttributes(attributes));
+    this.#wake();
+  }
+
+  /** @returns {Grant | null} */
+  get #grant() {
+    return this.#machine.grant;
+  }
+
+  /**
+   * @param {Grant} grant
+   * @param {AbortController} stop
+   * @returns {Lease}
+   */
+  #lease(grant, stop) {
+    const mustStop = () => grant.mustStop(this.#clock());
+    return {
+      epoch: grant.epoch,
+      signal: exact(stop, mustStop),
+      mustStop,
+      progress: () => grant.progress(this.#clock()),
+      signedToken: () => (!grant.stopped && this.#clock() < grant.end && grant.signedToken) || undefined,
+    };
+  }
+
+  /**
+   * Aborts the signal when the work must stop, and applies the deadlines until it has.
+   *
+   * @param {Grant} grant
+   * @param {AbortController} stop
+   */
+  async #guard(grant, stop) {
+    while (!grant.stopped) {
+      const now = this.#clock();
+      if (grant.mustStop(now)) stop.abort();
+      this.#machine.expire(now);
+      if (this.#call && !this.#machine.inFlight) this.#wake();
+      this.#notify();
+      const deadlines = [grant.end, grant.stalls].filter((deadline) => deadline > now);
+      if (!grant.stopped) await this.#pause(Math.min(...deadlines) - now);
+    }
+    stop.abort();
+  }
+
+  /**
+   * @param {Grant} grant
+   * @param {boolean} began whether its work has run
+   */
+  #stopped(grant, began) {
+    this.#machine.stopped(this.#clock(), grant, this.#failure, began);
+    this.#failure = '';
+    this.#wake();
+  }
+
+  #wake() {
+    if (!this.#machine.inFlight) this.#call?.abort(); // ends a long poll whose response is void
+    this.#change.abort();
+    this.#change = new AbortController();
+    this.#notify();
+  }
+
+  /** A listener can block or fail, so it is called after the signals have been aborted. */
+  #notify() {
+    for (const [listener, known] of this.#listeners) {
+      const primary = this.primary;
+      if (isDeepStrictEqual(primary, known)) continue;
+      this.#listeners.set(listener, primary);
+      setImmediate(async () => {
+        try {
+          await listener(primary);
+        } catch (error) {
+          this.#logger.warn(`${this.#name}: a listener has failed:`, error);
+        }
+      });
+    }
+  }
+
+  /** @param {number} millis */
+  async #pause(millis) {
+    const time = Math.min(Math.max(millis, 1), CHECK);
+    await sleep(time, undefined, { signal: this.#change.signal }).catch(() => {});
+  }
+
+  async #checkIn() {
+    while (!this.#machine.over) {
+      const now = this.#clock();
+      const request = /** @type {{ body: Record<string, unknown>, timeout: number } | null} */ (this.#machine.nextRequest(now));
+      if (!request) {
+        await this.#pause(this.#machine.due > now ? this.#machine.due - now : CHECK);
+        continue;
+      }
+      const call = this.#call = new AbortController();
+      const timeout = setTimeout(() => call.abort(new Error('no response in time')), request.timeout);
+      const sent = this.#standalone?.(request) ?? send(request, this.#files, call.signal, this.#connection);
+      const answer = await sent.catch((/** @type {unknown} */ error) => {
+        this.#machine.failed(this.#clock(), request, call.signal.reason ?? error);
+      });
+      clearTimeout(timeout);
+      this.#call = null;
+      if (answer) this.#machine.answered(this.#clock(), request, answer[0], answer[1], answer[2]);
+      this.#wake();
+    }
+    this.#connection.close();
+  }
+}
+
+/**
+ * Returns the signal, which also reads the lease clock when it is asked. After the event loop was blocked or the
+ * process suspended, work often continues before the signal is aborted.
+ *
+ * @param {AbortController} stop
+ * @param {() => boolean} mustStop
+ * @returns {AbortSignal}
+ */
+function exact(stop, mustStop) {
+  const { signal } = stop;
+  const aborted = () => {
+    if (mustStop()) stop.abort();
+    return Reflect.get(AbortSignal.prototype, 'aborted', signal);
+  };
+  return Object.defineProperties(signal, {
+    aborted: { get: aborted },
+    throwIfAborted: { value: () => aborted() && AbortSignal.prototype.throwIfAborted.call(signal) },
+  });
+}
+
+/**
+ * Parses a list of URLs, separated by commas or spaces. The scheme may be omitted; https admits no other.
+ *
+ * @param {string} text
+ * @param {string} scheme
+ * @returns {string[]}
+ */
+function nodeUrls(text, scheme) {
+  const urls = text.split(/[,"'\s]+/).map((url) => url.replace(/\/+$/, '')).filter((url) => url);
+  return urls.map((url) => {
+    const whole = url.includes('://') ? url : `${scheme}://${url}`;
+    if (!/^https?:\/\/[^/@]+(\/[^@]*)?$/i.test(whole) || (scheme === 'https' && !/^https:/i.test(whole))) {
+      // Without a password, because URLs are logged.
+      throw new TypeError(`the URL of a node is ${scheme}://HOST:PORT, not ${whole.split('@').pop()}`);
+    }
+    return whole;
+  });
+}
+
+module.exports = { Member, RejectedError, SupersededError };

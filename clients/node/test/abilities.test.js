@@ -1,0 +1,139 @@
+// What an application can report and ask: without a cluster, and with the node at COORDINATOR_TEST_URL.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { createRequire } from 'node:module';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Member, RejectedError, SupersededError } from 'coordinator-client';
+import { leaseClock } from '../lib/clock.js';
+
+/** @import { Lease, MemberOptions, Primary } from 'coordinator-client' */
+/** @import { TestContext } from 'node:test' */
+
+const nodes = process.env.COORDINATOR_TEST_URL;
+const cluster = { skip: !nodes && 'needs a node' };
+
+/** @param {() => unknown} condition */
+async function until(condition) {
+  for (const ends = performance.now() + 30_000; !condition(); await sleep(10)) {
+    assert(performance.now() < ends, `not in time: ${condition}`);
+  }
+}
+
+/** @param {Lease} lease */
+const idle = ({ signal }) => sleep(120_000, undefined, { signal });
+
+/**
+ * Runs a member until the test ends.
+ *
+ * @param {TestContext} t
+ * @param {string} pool
+ * @param {string} instance
+ * @param {MemberOptions} options
+ * @param {(lease: Lease) => Promise<unknown>} work
+ */
+function start(t, pool, instance, options, work = idle) {
+  /** @type {unknown[]} */
+  const lines = [];
+  const write = (/** @type {unknown} */ line) => lines.push(line);
+  const member = new Member(pool, instance, { nodes, logger: { info: write, warn: write }, ...options });
+  const run = member.run(work, { retry: true });
+  t.after(() => {
+    member.leave();
+    return run;
+  });
+  return { member, logs: (/** @type {string} */ text) => until(() => lines.join('\n').includes(text)) };
+}
+
+test('require and import give the same classes', () => {
+  assert.deepEqual(createRequire(import.meta.url)('coordinator-client'), { Member, RejectedError, SupersededError });
+});
+
+test('a standalone instance is primary whenever it is electable', async (t) => {
+  const { member, logs } = start(t, 'billing', 'a', { standalone: true, address: 'here' });
+  await until(() => member.status.role === 'PRIMARY');
+  assert.deepEqual(member.primary, { instance: 'a', epoch: 1, address: 'here', labels: {} });
+  member.unelectable(`disk\nfull${'!'.repeat(300)}`);
+  await until(() => member.status.role === 'UNELECTABLE');
+  assert.equal(member.status.unelectableReason, `disk full${'!'.repeat(247)}`);
+  member.electable();
+  await until(() => member.primary?.epoch === 2);
+  await logs('there is no cluster');
+});
+
+test('failed work is logged, and runs again after a rest', async (t) => {
+  /** @type {number[]} */
+  const begins = [];
+  const { logs } = start(t, 'billing', 'a', { standalone: true }, async () => {
+    begins.push(performance.now());
+    throw new Error('no database');
+  });
+  await until(() => begins.length >= 2);
+  assert(begins[1] - begins[0] >= 900);
+  await logs('Error: no database');
+});
+
+test('values that no node accepts fail at once', () => {
+  for (const [pool, instance] of [['my shop', 'a'], ['shop/', 'a'], ['shop', 'a\n'], ['shop', 'a'.repeat(129)]]) {
+    assert.throws(() => new Member(pool, instance), /^TypeError: (pool|instance) must be 1 to/);
+  }
+  /** @type {object[]} */
+  const invalid = [
+    { address: 'a'.repeat(257) }, { priority: 1_000_001 }, { priority: 'high' }, { labels: { 'a zone': 'a' } },
+    { labels: { zone: 1 } }, { signedTokensFor: 'the ledger' }, { progressDeadlineMs: 0 }, { standalone: 'false' },
+  ];
+  for (const options of invalid) assert.throws(() => new Member('shop', 'a', options), /^TypeError: .* must be /);
+});
+
+test('a pause between two readings of the clocks counts once', () => {
+  let now = 0, pause = 0;
+  const clock = leaseClock(() => now, () => (now += pause));
+  pause = 5_000;
+  clock();
+  pause = 0;
+  assert.equal(clock(), 5_000);
+});
+
+test('the log reaches a process manager that has replaced process.stderr.write', () => {
+  const program = `
+    process.stderr.write = (text) => process.stdout.write(text);
+    const member = new (require('./index.cjs').Member)('shop', 'a', { standalone: true });
+    member.run(async () => member.leave());`;
+  const output = execFileSync(process.execPath, ['-e', program], { cwd: new URL('..', import.meta.url), timeout: 30_000 });
+  assert.match(String(output), /PRIMARY \(GRANTED\)[^]*the work of epoch 1 has stopped/);
+});
+
+test('a standby follows the primary, and replaces an unelectable one', cluster, async (t) => {
+  const pool = `node-${randomUUID()}`;
+  /** @type {Lease | undefined} */
+  let lease;
+  const options = { labels: { zone: 'x' }, signedTokensFor: 'ledger' };
+  const { member: first } = start(t, pool, 'a', options, (granted) => idle(lease = granted));
+  await until(() => lease?.signedToken()?.split('.').length === 3);
+  const { member: second } = start(t, pool, 'b', { address: 'b:80' });
+  /** @type {(Primary | null)[]} */
+  const seen = [];
+  second.onPrimaryChange((primary) => seen.push(primary));
+  await until(() => seen[0]?.instance === 'a');
+  first.update({ address: 'moved:80', priority: 3 });
+  await until(() => first.primary?.address === 'moved:80' && first.primary.labels.zone === 'x');
+
+  first.unelectable(`disk\0 full \ud83d !${'\u{1f4be}'.repeat(200)}`);
+  await until(() => second.status.role === 'PRIMARY' && seen.at(-1)?.instance === 'b' && first.primary?.address === 'b:80');
+  assert.deepEqual([first.status.role, first.status.failure, lease?.signedToken()], ['UNELECTABLE', null, undefined]);
+  first.electable();
+  await until(() => first.status.role === 'STANDBY');
+});
+
+test('work that hangs keeps the lease until it has ended', cluster, async (t) => {
+  const pool = `node-${randomUUID()}`;
+  let hangs = true;
+  const first = start(t, pool, 'a', { progressDeadlineMs: 1_000 }, () => until(() => !hangs));
+  await first.logs('DRAINING (REPORTED_UNELECTABLE)');
+  const { member: second } = start(t, pool, 'b', {});
+  await until(() => second.status.reason === 'ANOTHER_HOLDS');
+
+  hangs = false;
+  await until(() => second.status.role === 'PRIMARY' && first.member.status.role === 'STANDBY');
+});

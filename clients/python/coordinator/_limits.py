@@ -1,0 +1,55 @@
+"""Limits of the fields of a check-in. A value outside of them could never be accepted."""
+import re
+from typing import Any, Dict, Mapping, Optional
+
+MAX_TEXT = 256
+
+_NAME = re.compile(r"(?!/)[A-Za-z0-9._:/-]+(?<!/)")
+_LABEL = re.compile(r"[A-Za-z0-9._/-]{1,63}")
+_RESOURCE = re.compile(r"[A-Za-z0-9._~:/?#@!$&'()*+,;=%\[\]-]{1,256}")
+
+
+def check_name(field: str, name: str, limit: int) -> None:
+    rule = f"1 to {limit} of [A-Za-z0-9._:/-] without a slash at either end"
+    _check(len(name) <= limit and _NAME.fullmatch(name), field, rule, name)
+
+
+def check_resource(resource: str) -> None:
+    _check(_RESOURCE.fullmatch(resource), "signed_tokens_for", "1 to 256 characters that are allowed in a URI", resource)
+
+
+def checked_attributes(
+    address: Optional[str], priority: Optional[int], labels: Optional[Mapping[str, str]]
+) -> Dict[str, Any]:
+    """Returns those that aren't None, as fields of a check-in."""
+    fields: Dict[str, Any] = {}
+    if address is not None:
+        _check_text("address", address)
+        fields["address"] = address
+    if priority is not None:
+        number = re.fullmatch(r"(-?[0-9]{1,7})(\.0)?", str(priority or 0))  # may be the text of a variable
+        fields["priority"] = int(number.group(1)) if number else 0
+        _check(number and abs(fields["priority"]) <= 10**6, "priority", "from -1000000 to 1000000", priority)
+    if labels is not None:
+        _check(len(labels) <= 16, "the number of labels", "at most 16", len(labels))
+        for key, value in labels.items():
+            _check(_LABEL.fullmatch(key), "the key of a label", "1 to 63 of [A-Za-z0-9._/-]", key)
+            _check_text("label " + key, value)
+        fields["labels"] = dict(labels)
+    return fields
+
+
+def shortened(reason: str) -> str:
+    """Returns a reason that a node accepts. It often is the text of an exception, so it is never refused."""
+    line = " ".join(str(reason).split())
+    printable = "".join(character if character.isprintable() else "?" for character in line[:MAX_TEXT])
+    return printable.encode("utf-16-le")[: 2 * MAX_TEXT].decode("utf-16-le", "ignore")
+
+
+def _check_text(field: str, text: object) -> None:
+    _check(isinstance(text, str) and len(text) <= MAX_TEXT, field, "a text of at most 256 characters", text)
+
+
+def _check(allowed: object, field: str, rule: str, value: object) -> None:
+    if not allowed:
+        raise ValueError(f"{field} must be {rule}, was {value!r:.300}")
