@@ -173,6 +173,43 @@ final class RecipesIT {
         assertThat(connect(ports.get(2)).epoch.join()).isGreaterThan(epoch);
     }
 
+    @Test
+    void gunicornHandsOverWhenItReloadsAndLeavesWhenItStops() throws Exception {
+        InstalledTools.require("gunicorn");
+        assertPasses("recipes", "python3", "test_servers.py", "-k", "test_gunicorn");
+    }
+
+    @Test
+    void fastApiRedirectsToThePrimary() throws Exception {
+        InstalledTools.require("uvicorn");
+        assertPasses("recipes", "python3", "test_servers.py", "-k", "test_fastapi");
+    }
+
+    @Test
+    void pm2HandsOverWhenItReloadsAndLeavesWhenItStops() throws Exception {
+        Path pm2 = InstalledTools.requireNpmPackage("pm2").resolve(".bin/pm2");
+        InstalledTools.require("python3");
+        assertPasses("recipes", "env", "PM2=" + pm2, "python3", "test_servers.py", "-k", "test_pm2");
+    }
+
+    @Test
+    void pythonClientHasItsAbilitiesWithARealNode() throws Exception {
+        assertPasses("python", "python3", "-m", "unittest", "tests.test_abilities.ClusterTest");
+    }
+
+    @Test
+    void nodeClientHasItsAbilitiesWithARealNode() throws Exception {
+        assertPasses("node", "node", "test/abilities.test.js");
+    }
+
+    /** Runs tests that are written in another language, in their folder. They end their own processes. */
+    private void assertPasses(String clientFolder, String... command) throws IOException, InterruptedException {
+        InstalledTools.require(command[0]);
+        Process tests = start(CLIENTS.resolve(clientFolder), command);
+        assertThat(tests.waitFor(5, TimeUnit.MINUTES)).as(output(tests)).isTrue();
+        assertThat(tests.exitValue()).as(output(tests)).isZero();
+    }
+
     /** Connects again until a gateway accepts the connection and sends something. */
     private static Client connect(int port) {
         Client client = new Client();
@@ -283,10 +320,16 @@ final class RecipesIT {
     }
 
     private Process start(String... command) throws IOException {
+        return start(folder, command);
+    }
+
+    private Process start(Path directory, String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(processes.size() + ".log").toFile());
         builder.environment().put("COORDINATOR_URLS", node.url());
+        builder.environment().put("COORDINATOR_TEST_URL", node.url());
         builder.environment().put("PYTHONPATH", CLIENTS.resolve("python") + ":" + RECIPES);
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         Process process = builder.start();
