@@ -41,8 +41,7 @@ public final class GlobalOptions {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             order = 103,
-            description = "Private key of the client certificate (PEM, PKCS#8). Default: COORDCTL_KEY, then the "
-                    + "profile.")
+            description = "Private key of the client certificate (PEM). Default: COORDCTL_KEY, then the " + "profile.")
     @Nullable
     String key;
 
