@@ -74,10 +74,13 @@ public final class CommandContext {
         return environment.root();
     }
 
-    /** Default directory for state that outlives the process. */
-    public Path stateDirectory() {
+    /** Default directory for state that outlives the process; empty if the user has no home directory. */
+    public Optional<Path> stateDirectory() {
         String state = environmentVariable("XDG_STATE_HOME");
-        return (state.isEmpty() ? environment.home().resolve(".local/state") : Path.of(state)).resolve("coordctl");
+        Optional<Path> base = state.isEmpty()
+                ? Optional.of(environment.home()).filter(Path::isAbsolute).map(home -> home.resolve(".local/state"))
+                : Optional.of(Path.of(state));
+        return base.map(directory -> directory.resolve("coordctl"));
     }
 
     /** Returns a client for the cluster; it connects on first use. The caller closes it. */

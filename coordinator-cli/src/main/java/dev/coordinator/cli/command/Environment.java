@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param err for everything else
  * @param layout the terminal behind {@code out}, if there is one
  * @param root root of the file system
- * @param home the user's home directory
+ * @param home the user's home directory; relative if it is unknown
  * @param version of coordctl
  * @param userAtHost the user who runs it, such as {@code alice@laptop}
  * @param readLine reads the next line that the user types; empty at the end of the input

@@ -86,7 +86,7 @@ public final class RunCommand extends CliCommand {
             order = 40,
             paramLabel = "DIR",
             description = "Directory that records earlier runs of this host. Default: 'coordctl' in XDG_STATE_HOME, or "
-                    + "in ~/.local/state.")
+                    + "in ~/.local/state. Without a home directory: coordctl-UID in TMPDIR or /tmp.")
     @Nullable
     private Path stateDirectory;
 
@@ -115,7 +115,7 @@ public final class RunCommand extends CliCommand {
         Member member = memberOptions.member(pool, instance);
         HostInfo.requireTools(context.environmentVariable("PATH"));
         HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
-        Path root = (stateDirectory == null ? context.stateDirectory() : stateDirectory).toAbsolutePath();
+        Path root = (stateDirectory == null ? defaultStateDirectory() : stateDirectory).toAbsolutePath();
         Optional<TokenFileConfig> token = resource.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
@@ -127,6 +127,12 @@ public final class RunCommand extends CliCommand {
             return new RunExecution(context, member, directory, healthChecker, token, this::report)
                     .execute(runConfig.withProgramLock(directory.programLock()));
         }
+    }
+
+    private Path defaultStateDirectory() {
+        String temporary = context.environmentVariable("TMPDIR");
+        return context.stateDirectory()
+                .orElseGet(() -> StateDirectory.privateRootIn(Path.of(temporary.isEmpty() ? "/tmp" : temporary)));
     }
 
     private RunConfig runConfig(Map<String, String> environment) {

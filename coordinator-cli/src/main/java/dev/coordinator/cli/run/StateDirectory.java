@@ -9,14 +9,17 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -82,6 +85,34 @@ final class StateDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't use the state directory " + directory + ": " + e);
+        }
+    }
+
+    /**
+     * Returns a root for a user without a home directory. No other user may write there: a forged record of earlier
+     * runs could end the lease of a program that still works.
+     *
+     * @throws RunRejectedException when it can't be created, or is not private
+     */
+    static Path privateRootIn(Path shared) {
+        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+        String remedy = ". Set --state-dir or HOME.";
+        try {
+            Path probe = Files.createTempFile(shared, "coordctl", null);
+            Object user = Files.getAttribute(probe, "unix:uid");
+            Files.delete(probe);
+            Path root = shared.resolve("coordctl-" + user);
+            Files.createDirectories(root, PosixFilePermissions.asFileAttribute(ownerOnly));
+            if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
+                    || !ownerOnly.equals(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))) {
+                throw new RunRejectedException(
+                        ExitStatus.FAILED, "The state directory " + root + " is not private to this user" + remedy);
+            }
+            return root;
+        } catch (IOException e) {
+            throw new RunRejectedException(
+                    ExitStatus.FAILED,
+                    "The home directory is unknown, and " + shared + " can't hold the state: " + e + remedy);
         }
     }
 

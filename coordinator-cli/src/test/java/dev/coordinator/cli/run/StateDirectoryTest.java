@@ -7,6 +7,7 @@ import dev.coordinator.client.Incarnation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,18 @@ class StateDirectoryTest {
         assertThat(third.supersedes()).containsExactly(first.number(), second.number());
         assertThat(fourth.supersedes()).containsExactly(third.number());
         assertThat(messages).isEmpty();
+    }
+
+    @Test
+    void aUserWithoutAHomeGetsARootThatNoOtherCanWrite() throws Exception {
+        Path made = StateDirectory.privateRootIn(root);
+
+        assertThat(made.getFileName().toString()).matches("coordctl-\\d+");
+        assertThat(StateDirectory.privateRootIn(root)).isEqualTo(made);
+        Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThatThrownBy(() -> StateDirectory.privateRootIn(root)).hasMessageContaining("is not private");
+        assertThatThrownBy(() -> StateDirectory.privateRootIn(root.resolve("missing")))
+                .hasMessageEndingWith("Set --state-dir or HOME.");
     }
 
     @Test
