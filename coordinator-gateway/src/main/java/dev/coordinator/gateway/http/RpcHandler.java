@@ -30,8 +30,8 @@ final class RpcHandler implements Route.Handler {
     /** Longer than any operation takes. An operation that exceeds it may still be applied. */
     private static final int DEADLINE_SECONDS = 30;
 
-    private static final Pattern JSON =
-            Pattern.compile("application/json *(; *charset=\"?utf-8\"? *)?", Pattern.CASE_INSENSITIVE);
+    /** Parameters are ignored: JSON has no charset but UTF-8, and a body in another one is rejected when it is read. */
+    private static final Pattern JSON = Pattern.compile("application/json[ \t]*(;.*)?", Pattern.CASE_INSENSITIVE);
 
     /** Translates the response of a call to HTTP. */
     @FunctionalInterface

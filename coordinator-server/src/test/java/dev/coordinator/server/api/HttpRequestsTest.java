@@ -13,6 +13,7 @@ import dev.coordinator.v1.ListInstancesRequest;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -183,6 +184,22 @@ final class HttpRequestsTest {
         assertThat(packed.statusCode()).isEqualTo(415);
         assertThat(packed.headers().firstValue("accept-encoding")).contains("identity");
         assertThat(charset.statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void parametersOfTheContentTypeAreIgnored() throws Exception {
+        for (String parameters : List.of(
+                "; charset=utf8", ";charset=\"UTF8\"", " ; charset=ISO-8859-1", ";", "; v=1; charset=us-ascii")) {
+            HttpResponse<String> response = http.send(http.to(CHECK_IN)
+                    .header("Content-Type", "Application/JSON" + parameters)
+                    .POST(HttpRequest.BodyPublishers.ofString("{}")));
+
+            assertThat(response.statusCode()).as(parameters).isEqualTo(200);
+        }
+        HttpResponse<String> other = http.send(http.to(CHECK_IN)
+                .header("Content-Type", "text/plain; application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{}")));
+        assertThat(other.statusCode()).isEqualTo(415);
     }
 
     @Test
