@@ -70,6 +70,15 @@ class CertsTest {
     }
 
     @Test
+    void aCertificateNamesAHostWithoutItsLastDot() throws Exception {
+        assertThat(make("--node", "n1=n1.example.,*.example.org.").status()).isZero();
+
+        assertThat(read("n1").getSubjectAlternativeNames())
+                .extracting(name -> String.valueOf(name.get(1)))
+                .containsExactly("n1.example", "*.example.org", ROLE);
+    }
+
+    @Test
     void aClientCertificateCannotBeUsedByANode() throws Exception {
         make("--client", "ops");
 

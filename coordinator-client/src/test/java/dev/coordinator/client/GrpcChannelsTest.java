@@ -2,8 +2,11 @@ package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.tls.ClientTls;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
 import java.io.IOException;
@@ -134,5 +137,18 @@ final class GrpcChannelsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void tlsVerifiesANameWithoutItsLastDot() {
+        assertThat(authorityOf("n1.example.:7400")).isEqualTo("n1.example:7400");
+        assertThat(authorityOf("node_1.example.:7400")).isEqualTo("node_1.example");
+    }
+
+    private static String authorityOf(String endpoint) {
+        ManagedChannel channel = GrpcChannels.openForCheckIns(
+                Endpoint.parse(endpoint), InsecureChannelCredentials.create(), Optional.empty());
+        channel.shutdownNow();
+        return channel.authority();
     }
 }

@@ -166,7 +166,10 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         private static final Pattern DIGITS = Pattern.compile("[0-9.]+");
 
         CertificateSubject {
-            hosts = List.copyOf(hosts);
+            // Clients compare a name without its last dot.
+            hosts = hosts.stream()
+                    .map(host -> host.replaceFirst("(?<=[^.])\\.$", ""))
+                    .toList();
             if (!NAME.matcher(name).matches() || name.equals(CertificateDirectory.AUTHORITY)) {
                 throw new IllegalArgumentException(
                         "'" + name + "' is not a valid certificate name: use 1 to 64 characters"

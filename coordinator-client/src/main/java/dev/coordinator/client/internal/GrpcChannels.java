@@ -117,12 +117,15 @@ public final class GrpcChannels {
     private static NettyChannelBuilder tcpBuilder(TcpEndpoint endpoint, ChannelCredentials credentials) {
         String host = endpoint.host();
         int zone = host.indexOf('%');
+        // The lookup needs the last dot of a name. Certificates have none, and TLS forbids it in the server's name.
+        String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         if (zone < 0 && isKnownToUri(host)) {
-            return NettyChannelBuilder.forAddress(host, endpoint.port(), credentials);
+            NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, endpoint.port(), credentials);
+            return name.equals(host) ? builder : builder.overrideAuthority(name + ":" + endpoint.port());
         }
         HostResolverProvider.ensureRegistered();
         return NettyChannelBuilder.forTarget(uri("/" + endpoint).toString(), credentials)
-                .overrideAuthority(zone < 0 ? host : "[" + host.substring(0, zone) + "]:" + endpoint.port());
+                .overrideAuthority(zone < 0 ? name : "[" + host.substring(0, zone) + "]:" + endpoint.port());
     }
 
     private static boolean isKnownToUri(String host) {

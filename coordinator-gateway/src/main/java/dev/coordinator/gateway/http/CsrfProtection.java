@@ -58,13 +58,13 @@ final class CsrfProtection {
                 || names.contains(name);
     }
 
-    /** Returns the host without its port and without the brackets of an IPv6 address. */
+    /** Returns the host without its port, its last dot and the brackets of an IPv6 address. */
     private static String name(String host) {
         int bracket = host.lastIndexOf(']');
         int colon = host.indexOf(':', bracket + 1);
         String name = colon < 0 ? host : host.substring(0, colon);
         String bare = name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name;
-        return bare.toLowerCase(Locale.ROOT);
+        return bare.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     }
 
     private static RequestRejectedException rejected(String reason, String message) {

@@ -21,7 +21,7 @@ public record HostPort(String host, int port) {
     private static final int MAX_NAME = 253;
     private static final int MAX_PORT = 65535;
     private static final Pattern WHOLE = Pattern.compile("(?:\\[([^\\[\\]]+)\\]|([^\\[\\]:]+)):(\\d{1,5})");
-    private static final Pattern NAME = Pattern.compile("[a-z0-9_]([a-z0-9._-]*[a-z0-9_])?");
+    private static final Pattern NAME = Pattern.compile("[a-z0-9_]([a-z0-9._-]*[a-z0-9_])?\\.?");
     private static final Pattern NUMERIC = Pattern.compile("[0-9.]+");
     private static final Pattern IPV4 =
             Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)\\.){3}(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)");
@@ -76,7 +76,7 @@ public record HostPort(String host, int port) {
         if (text.matches(":?\\d+")) {
             return Optional.of("the host is missing");
         }
-        boolean isHostAlone = text.matches("localhost|[A-Za-z0-9_.-]+\\.[A-Za-z0-9_-]+");
+        boolean isHostAlone = text.matches("localhost|[A-Za-z0-9_.-]+\\.[A-Za-z0-9_-]+\\.?");
         return isHostAlone ? Optional.of("the port is missing") : Optional.empty();
     }
 
@@ -90,7 +90,7 @@ public record HostPort(String host, int port) {
 
     /** Whether only this machine can reach the address: {@code localhost}, {@code 127.0.0.0/8}, {@code ::1}. */
     public boolean isLoopback() {
-        return host.equals("localhost")
+        return withoutLastDot(host).equals("localhost")
                 || literal().map(InetAddress::isLoopbackAddress).orElse(false);
     }
 
@@ -99,9 +99,14 @@ public record HostPort(String host, int port) {
         return literal().map(InetAddress::isAnyLocalAddress).orElse(false);
     }
 
-    /** The host as Java shows it in a certificate: an IPv6 address with all its groups, and without a zone. */
+    /** The host as Java shows it in a certificate: an IPv6 address with all its groups and without a zone, a name without its last dot. */
     public String certificateName() {
-        return host.contains(":") ? literal().map(InetAddress::getHostAddress).orElse(host) : host;
+        return host.contains(":") ? literal().map(InetAddress::getHostAddress).orElse(host) : withoutLastDot(host);
+    }
+
+    /** A last dot keeps the resolver from appending search domains. Certificates and DNS records have none. */
+    public static String withoutLastDot(String host) {
+        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     }
 
     /** Text form for {@link #parse}. */
@@ -127,7 +132,7 @@ public record HostPort(String host, int port) {
         if (NUMERIC.matcher(host).matches()) {
             return IPV4.matcher(host).matches();
         }
-        return host.length() <= MAX_NAME && NAME.matcher(host).matches();
+        return withoutLastDot(host).length() <= MAX_NAME && NAME.matcher(host).matches();
     }
 
     private static boolean isPort(int port) {

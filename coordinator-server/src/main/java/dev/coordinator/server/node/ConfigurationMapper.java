@@ -108,8 +108,8 @@ public final class ConfigurationMapper {
     /** Host names under which browsers may reach this node. */
     private static Set<String> hosts(NodeConfiguration configuration) {
         Set<String> hosts = new TreeSet<>(configuration.http().hosts());
-        hosts.add(configuration.self().api().host());
-        configuration.http().listen().ifPresent(listen -> hosts.add(listen.host()));
+        hosts.add(HostPort.withoutLastDot(configuration.self().api().host()));
+        configuration.http().listen().ifPresent(listen -> hosts.add(HostPort.withoutLastDot(listen.host())));
         return hosts;
     }
 

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
@@ -65,7 +66,10 @@ final class PeerTls {
 
     /** Adds TLS to a connection that this node opens to {@code called}, which the certificate must name. */
     void addTo(ChannelPipeline pipeline, Endpoint called) {
-        add(context.newHandler(pipeline.channel().alloc(), called.getIp(), called.getPort()), pipeline);
+        add(
+                context.newHandler(
+                        pipeline.channel().alloc(), HostPort.withoutLastDot(called.getIp()), called.getPort()),
+                pipeline);
     }
 
     private void add(SslHandler handler, ChannelPipeline pipeline) {
