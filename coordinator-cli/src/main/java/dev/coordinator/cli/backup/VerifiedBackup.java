@@ -5,9 +5,9 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
@@ -60,7 +60,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
                         header.getSource() == BackupSource.BACKUP_SOURCE_QUORUM ? Style.GOOD : Style.WARNING)
                 .add("Log", "entry " + Long.toUnsignedString(header.getLogIndex()) + ", term " + header.getTerm())
                 .add("Newest entry", Formats.timestamp(header.getNewestTime(), zone))
-                .add("Cluster time", HumanDuration.rough(header.getClusterTimeMs()))
+                .add("Cluster time", DurationText.rough(header.getClusterTimeMs()))
                 .add("Pools", Long.toUnsignedString(header.getPools()))
                 .add("Instances", Long.toUnsignedString(header.getInstances()))
                 .add("Highest epoch", Long.toUnsignedString(header.getHighestEpoch()))

@@ -9,12 +9,12 @@ import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.GetMetricsResponse;
@@ -67,7 +67,7 @@ record BenchReport(
                 perSecond(),
                 noun,
                 Formats.count(latencyRecorder.responses(), noun),
-                HumanDuration.rough(time.toMillis()),
+                DurationText.rough(time.toMillis()),
                 latencyRecorder.failed() == 0 ? "none failed" : latencyRecorder.failed() + " failed")));
         latencyRecorder.failures().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))

@@ -6,9 +6,9 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,6 +146,6 @@ public final class CheckInBenchCommand extends CliCommand {
                         : rate + " per second, at most " + load.inFlight + " in flight")
                 + ", " + Formats.count(load.pools, "pool") + " of " + Formats.count(load.instances, "instance")
                 + ", for "
-                + HumanDuration.exact(duration.toMillis());
+                + DurationText.exact(duration.toMillis());
     }
 }

@@ -7,7 +7,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -187,7 +187,7 @@ public final class CertsCommand extends CliCommand {
         }
         if (isShortened) {
             context.printNotice("The authority ends in "
-                    + HumanDuration.rough(Duration.between(now, end).toMillis())
+                    + DurationText.rough(Duration.between(now, end).toMillis())
                     + ", and so do these certificates. Replace it before then: see docs/operate/tls.md.");
         }
         List<Struct> created =

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.ListenerCertificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,12 +75,12 @@ public final class ClusterStatusCommand extends CliCommand {
             return new Cell("expired", Style.BAD);
         }
         boolean isSoon = CertificateExpiry.isDue(certificate, nowMillis);
-        return new Cell(HumanDuration.rough(leftMillis), isSoon ? Style.WARNING : Style.PLAIN);
+        return new Cell(DurationText.rough(leftMillis), isSoon ? Style.WARNING : Style.PLAIN);
     }
 
     private static Cell loaded(ListenerCertificate certificate, long nowMillis) {
         return certificate.getReloadFailedMs() > 0
                 ? new Cell("reload failed", Style.BAD)
-                : Cell.of(HumanDuration.rough(Math.max(0, nowMillis - certificate.getLoadedMs())) + " ago");
+                : Cell.of(DurationText.rough(Math.max(0, nowMillis - certificate.getLoadedMs())) + " ago");
     }
 }

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
@@ -75,7 +75,7 @@ public final class ClusterWarnings {
         long ahead = status.getWallTimeMs() - nowMillis;
         long skew = ahead > 0 ? ahead : -ahead - statusAge.toMillis();
         return status.getWallTimeMs() > 0 && skew > MAX_CLOCK_SKEW.toMillis()
-                ? Optional.of("wall clock is " + HumanDuration.rough(skew) + (ahead > 0 ? " ahead of" : " behind")
+                ? Optional.of("wall clock is " + DurationText.rough(skew) + (ahead > 0 ? " ahead of" : " behind")
                         + " this machine's; leases are not affected, but times in histories are wrong")
                 : Optional.empty();
     }

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
@@ -39,7 +39,7 @@ public final class NodeTable {
     }
 
     public static Optional<String> uptime(NodeView node) {
-        return node.status().map(StatusResponse::getUptimeMs).map(HumanDuration::rough);
+        return node.status().map(StatusResponse::getUptimeMs).map(DurationText::rough);
     }
 
     /** The node's problem, or why it is unreachable. */
@@ -118,7 +118,7 @@ public final class NodeTable {
                         "CLOCK",
                         node -> node.status()
                                 .map(StatusResponse::getClusterTimeMs)
-                                .map(HumanDuration::rough))
+                                .map(DurationText::rough))
                 .add(
                         "DISK FREE",
                         node -> node.status()
@@ -147,7 +147,7 @@ public final class NodeTable {
     private static Cell writeLatency(Optional<StatusResponse> status, ToLongFunction<LogWrites> which) {
         return status.filter(own -> own.getLogWrites().getCount() > 0)
                 .map(own -> new Cell(
-                        HumanDuration.ofMicros(which.applyAsLong(own.getLogWrites())),
+                        DurationText.ofMicros(which.applyAsLong(own.getLogWrites())),
                         own.getFindingsList().stream()
                                         .anyMatch(finding -> finding.getCheck().equals("disk-latency"))
                                 ? Style.BAD

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.command;
 
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 
 /** Options that several commands share, and converters for their values. */
@@ -23,8 +23,8 @@ public final class CommonOptions {
     /** As above, for a duration. */
     public static void requireRange(String option, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new UsageException(option + " must be from " + HumanDuration.exact(min.toMillis()) + " to "
-                    + HumanDuration.exact(max.toMillis()) + ", not " + HumanDuration.exact(value.toMillis()) + ".");
+            throw new UsageException(option + " must be from " + DurationText.exact(min.toMillis()) + " to "
+                    + DurationText.exact(max.toMillis()) + ", not " + DurationText.exact(value.toMillis()) + ".");
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.command;
 
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -11,7 +11,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
         try {
-            return HumanDuration.parse(value);
+            return DurationText.parseOrThrow(value);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }

@@ -5,10 +5,10 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.internal.ErrorDetails.ViolatedRule;
+import dev.coordinator.common.text.DurationText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -94,8 +94,8 @@ public final class ErrorReporter {
             printItem(reason(details));
         }
         details.retryAfter()
-                .ifPresent(delay ->
-                        context.printDiagnostic("Try again in " + HumanDuration.rough(delay.toMillis()) + "."));
+                .ifPresent(
+                        delay -> context.printDiagnostic("Try again in " + DurationText.rough(delay.toMillis()) + "."));
         hint(details.reason()).ifPresent(context::printDiagnostic);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             context.printDiagnostic("The node doesn't support this request: it is older than this coordctl, or not a"
@@ -141,7 +141,7 @@ public final class ErrorReporter {
             String rule = violated.rule();
             if (name.endsWith(MILLIS)) {
                 rule = MULTIPLE.matcher(rule).replaceAll("$1 times ");
-                rule = NUMBER.matcher(rule).replaceAll(number -> HumanDuration.exact(Long.parseLong(number.group())));
+                rule = NUMBER.matcher(rule).replaceAll(number -> DurationText.exact(Long.parseLong(number.group())));
                 rule = NAME.matcher(rule).replaceAll(other -> option(other.group(1)));
                 name = name.substring(0, name.length() - MILLIS.length());
             }

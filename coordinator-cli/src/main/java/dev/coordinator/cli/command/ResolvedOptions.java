@@ -2,10 +2,10 @@ package dev.coordinator.cli.command;
 
 import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.Profile.OptionValue;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.common.text.DurationText;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import java.io.UncheckedIOException;
@@ -64,7 +64,7 @@ final class ResolvedOptions {
         OptionValue optionValue = option("--timeout", options.timeout)
                 .or(() -> profile().setting(Profile.TIMEOUT))
                 .orElse(DEFAULT_TIMEOUT);
-        Duration timeout = parsed(optionValue, HumanDuration::parse);
+        Duration timeout = parsed(optionValue, DurationText::parseOrThrow);
         if (timeout.isZero()) {
             throw new UsageException(optionValue.source() + ": the timeout must be at least 1ms.");
         }

@@ -4,7 +4,7 @@ import dev.coordinator.cli.cluster.CertificateExpiry;
 import dev.coordinator.cli.cluster.ClusterWarnings;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
@@ -51,7 +51,7 @@ final class HostChecks {
                         .map(slowest -> Finding.ok(
                                 Finding.CLUSTER,
                                 "p99 disk write latency in the last minute: "
-                                        + HumanDuration.ofMicros(
+                                        + DurationText.ofMicros(
                                                 slowest.getLogWrites().getP99Us())
                                         + " on the slowest node, " + slowest.getNodeId()))
                         .stream();

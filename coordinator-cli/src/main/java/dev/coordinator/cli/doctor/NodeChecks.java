@@ -3,7 +3,7 @@ package dev.coordinator.cli.doctor;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Severity;
@@ -316,6 +316,6 @@ final class NodeChecks {
     }
 
     private static String rough(InspectionData data) {
-        return HumanDuration.rough(data.elapsed().toMillis());
+        return DurationText.rough(data.elapsed().toMillis());
     }
 }

@@ -4,9 +4,9 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UnsignedLongConverter;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
@@ -89,7 +89,7 @@ public final class CheckInCommand extends CliCommand {
         if (response.hasSupersededBy()) {
             list.add("Superseded by", successor(response), Style.BAD);
         }
-        return list.add("Next check-in", "in " + HumanDuration.rough(response.getNextCheckInMs()));
+        return list.add("Next check-in", "in " + DurationText.rough(response.getNextCheckInMs()));
     }
 
     private static String role(CheckInResponse response) {
@@ -100,11 +100,11 @@ public final class CheckInCommand extends CliCommand {
     private static String lease(CheckInResponse response) {
         return response.getLeaseValidMs() == 0
                 ? "expired"
-                : HumanDuration.rough(response.getLeaseValidMs()) + ", from the start of this command";
+                : DurationText.rough(response.getLeaseValidMs()) + ", from the start of this command";
     }
 
     private static String stepDown(CheckInResponse response) {
-        return "stop within " + HumanDuration.rough(response.getStepDownWithinMs())
+        return "stop within " + DurationText.rough(response.getStepDownWithinMs())
                 + ", then check in with --holding-epoch 0";
     }
 

@@ -2,11 +2,11 @@ package dev.coordinator.cli.instance;
 
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Eviction;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Role;
@@ -26,7 +26,7 @@ public final class InstanceTable {
                 .addIf(
                         wide,
                         "LIVE FOR",
-                        each -> each.getLiveForMs() == 0 ? "" : HumanDuration.rough(each.getLiveForMs()))
+                        each -> each.getLiveForMs() == 0 ? "" : DurationText.rough(each.getLiveForMs()))
                 .addIf(wide, "LOSSES", each -> Integer.toUnsignedLong(each.getRecentLosses()))
                 .addIf(wide, "INCARNATION", each -> unlessZero(each.getIncarnation()))
                 .addIf(wide, "SEQ", each -> unlessZero(each.getSeq()))
@@ -43,7 +43,7 @@ public final class InstanceTable {
                 .add(
                         "LOST IN",
                         each -> each.getLive() && !each.getLeft()
-                                ? HumanDuration.rough(Math.max(0, ttlMillis - each.getLastCheckInAgoMs()))
+                                ? DurationText.rough(Math.max(0, ttlMillis - each.getLastCheckInAgoMs()))
                                 : "")
                 .addIf(isWide, "PRIORITY", Instance::getPriority)
                 .addIf(isWide, "CHECKED IN", InstanceTable::checkedIn)
@@ -60,7 +60,7 @@ public final class InstanceTable {
     }
 
     private static String checkedIn(Instance instance) {
-        return HumanDuration.rough(instance.getLastCheckInAgoMs()) + " ago";
+        return DurationText.rough(instance.getLastCheckInAgoMs()) + " ago";
     }
 
     private static String reason(Instance instance) {

@@ -2,7 +2,7 @@ package dev.coordinator.cli.operation;
 
 import static dev.coordinator.cli.operation.PoolOperation.successor;
 
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
@@ -53,7 +53,7 @@ public final class CordonCommand extends PoolOperation {
     }
 
     private String text(Outlook outlook, Pool before) {
-        String until = outlook.hasWithinMs() ? " for " + HumanDuration.exact(outlook.getWithinMs()) : "";
+        String until = outlook.hasWithinMs() ? " for " + DurationText.exact(outlook.getWithinMs()) : "";
         return instance + " is cordoned" + until + " and can't be primary."
                 + (outlook.getPrimary().equals(instance)
                         ? " It is the primary now, so it is asked to stop, and its lease is no longer renewed. "

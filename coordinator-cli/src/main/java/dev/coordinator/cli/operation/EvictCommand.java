@@ -4,7 +4,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UnsignedLongConverter;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.EvictRequest;
 import dev.coordinator.v1.EvictResponse;
 import dev.coordinator.v1.Instance;
@@ -93,7 +93,7 @@ public final class EvictCommand extends PoolOperation {
         List<String> lines = new ArrayList<>();
         lines.add(instance + " is the primary of " + pool
                 + ". It is asked to stop, and its lease is no longer renewed. The lease ends in "
-                + HumanDuration.roughAtMost(before.getLeaseRemainingMs()) + " at the latest.");
+                + DurationText.atMost(before.getLeaseRemainingMs()) + " at the latest.");
         lines.add(successor(before));
         lines.add("This incarnation can't rejoin. For a planned handover use: coordctl switchover " + pool);
         return lines;
@@ -103,9 +103,8 @@ public final class EvictCommand extends PoolOperation {
         if (!outlook.getPrimary().equals(instance)) {
             return instance + " was evicted. " + primary(outlook);
         }
-        String within = outlook.hasWithinMs()
-                ? " in " + HumanDuration.roughAtMost(outlook.getWithinMs()) + " at the latest"
-                : "";
+        String within =
+                outlook.hasWithinMs() ? " in " + DurationText.atMost(outlook.getWithinMs()) + " at the latest" : "";
         return instance + " is asked to stop, and its lease is no longer renewed. The lease ends" + within
                 + ", then the instance is evicted. "
                 + (outlook.getSuccessor().isEmpty()

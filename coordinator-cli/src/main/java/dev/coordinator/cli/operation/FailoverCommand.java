@@ -3,7 +3,7 @@ package dev.coordinator.cli.operation;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.FailOverRequest;
 import dev.coordinator.v1.FailOverResponse;
 import dev.coordinator.v1.Outlook;
@@ -60,13 +60,13 @@ public final class FailoverCommand extends PoolOperation {
         if (before.hasPrimary()) {
             String primary = before.getPrimary().getInstanceId();
             lines.add("This takes the lease from " + primary + " at once, although it is valid for another "
-                    + HumanDuration.roughAtMost(before.getLeaseRemainingMs()) + ".");
+                    + DurationText.atMost(before.getLeaseRemainingMs()) + ".");
             lines.add("DANGER: if " + primary + " is alive, there are two primaries until it is notified.");
             lines.add("Continue only if " + primary + " is certainly stopped. Without --unsafe-now the next primary"
                     + " waits until the lease has ended.");
         } else if (before.getGrantsNothingForMs() > 0) {
             lines.add("No lease is granted in " + pool + " for another "
-                    + HumanDuration.roughAtMost(before.getGrantsNothingForMs())
+                    + DurationText.atMost(before.getGrantsNothingForMs())
                     + ", because an earlier primary may still rely on a lease that the cluster doesn't know.");
             lines.add("Continue only if no earlier primary of " + pool + " is running.");
         } else {
@@ -91,7 +91,7 @@ public final class FailoverCommand extends PoolOperation {
             context.printWrapped(PrimaryMove.text(outlook));
             if (!outlook.getPrimary().isEmpty()) {
                 context.printWrapped("Its lease is no longer renewed, and ends in "
-                        + HumanDuration.roughAtMost(outlook.getWithinMs()) + " at the latest.");
+                        + DurationText.atMost(outlook.getWithinMs()) + " at the latest.");
             }
         });
         return outlook;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -43,7 +43,7 @@ public final class PauseCommand extends PoolOperation {
 
     private String text(Outlook outlook) {
         String until = outlook.hasWithinMs()
-                ? " for " + HumanDuration.exact(outlook.getWithinMs())
+                ? " for " + DurationText.exact(outlook.getWithinMs())
                 : " until 'coordctl resume " + pool + "'";
         return pool + " is paused" + until + ". "
                 + (outlook.getPrimary().isEmpty()

@@ -4,7 +4,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.Outlook;
@@ -52,7 +52,7 @@ public final class PoolDeleteCommand extends PoolOperation {
                 pool + " is deleted."
                         + (outlook.hasWithinMs()
                                 ? " No lease is granted under this name for "
-                                        + HumanDuration.roughAtMost(outlook.getWithinMs())
+                                        + DurationText.atMost(outlook.getWithinMs())
                                         + ", because the last primary may still use its lease."
                                 : ""));
         return 0;
@@ -67,7 +67,7 @@ public final class PoolDeleteCommand extends PoolOperation {
         if (current.hasPrimary()) {
             lines.add(current.getPrimary().getInstanceId()
                     + " is the primary and is asked to stop. No lease is granted under this name for "
-                    + HumanDuration.roughAtMost(current.getLeaseRemainingMs()) + ", until its lease has ended.");
+                    + DurationText.atMost(current.getLeaseRemainingMs()) + ", until its lease has ended.");
         }
         if (current.getLive() > 0) {
             lines.add("Stop its instances first: the next check-in creates the pool again, with default settings.");

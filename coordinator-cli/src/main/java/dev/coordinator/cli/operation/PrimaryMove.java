@@ -7,9 +7,9 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.watch.ResumableWatch;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.Outlook;
@@ -127,7 +127,7 @@ final class PrimaryMove {
     /** Only a warning, because cluster time stops while there is no leader. */
     private void warnOfDelay(Duration expected, CancellationSignal cancellation) {
         if (!cancellation.context().isCancelled()) {
-            context.printError("No instance has taken over in " + HumanDuration.rough(expected.toMillis())
+            context.printError("No instance has taken over in " + DurationText.rough(expected.toMillis())
                     + ". To see why: coordctl explain " + pool);
         }
     }

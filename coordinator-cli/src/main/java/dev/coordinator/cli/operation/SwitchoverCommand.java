@@ -9,9 +9,9 @@ import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.pool.ExplainCommand;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.ParsedTime;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
@@ -146,7 +146,7 @@ public final class SwitchoverCommand extends PoolOperation {
         context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
             context.printWrapped("If " + response.getOutlook().getPrimary() + " doesn't stop within "
-                    + HumanDuration.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");
+                    + DurationText.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");
         });
         return response.getOutlook();
     }
@@ -182,9 +182,8 @@ public final class SwitchoverCommand extends PoolOperation {
                         .build());
         context.printResult(response, () -> {
             long remainingMillis = Duration.between(Instant.now(), at).toMillis();
-            context.printWrapped(
-                    "A switchover" + targetText(to) + " is scheduled for " + Formats.timestamp(time, context.zone())
-                            + ", in " + HumanDuration.roughAtMost(remainingMillis) + ".");
+            context.printWrapped("A switchover" + targetText(to) + " is scheduled for "
+                    + Formats.timestamp(time, context.zone()) + ", in " + DurationText.atMost(remainingMillis) + ".");
             context.printNotice("To cancel it: coordctl switchover " + pool + " --cancel");
         });
         return ExitStatus.OK;
@@ -300,7 +299,7 @@ public final class SwitchoverCommand extends PoolOperation {
             } else {
                 sentences.add(primary + " would be asked to stop; then " + successor + " would take over.");
                 sentences.add("If " + primary + " didn't stop within "
-                        + HumanDuration.exact(pool.getSettings().getDrainTimeoutMs()) + ", it would stay primary.");
+                        + DurationText.exact(pool.getSettings().getDrainTimeoutMs()) + ", it would stay primary.");
             }
             if (instance.filter(each -> !each.getFresh()).isPresent()) {
                 sentences.add(successor + " is overdue with its check-in. If it has failed, " + primary

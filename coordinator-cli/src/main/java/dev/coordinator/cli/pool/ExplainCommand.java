@@ -3,11 +3,11 @@ package dev.coordinator.cli.pool;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Candidate;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.ExplainRequest;
@@ -59,7 +59,7 @@ public final class ExplainCommand extends CliCommand {
         if (!isPlain(response.getCourseList())) {
             context.print("");
             context.print(new Columns<ForetoldChange>()
-                    .add("IN", each -> HumanDuration.roughAtMost(each.getInMs()))
+                    .add("IN", each -> DurationText.atMost(each.getInMs()))
                     .add(
                             "WHAT",
                             each -> new Cell(

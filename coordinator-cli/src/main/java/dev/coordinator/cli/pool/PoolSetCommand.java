@@ -6,13 +6,13 @@ import dev.coordinator.cli.command.RequesterOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
@@ -328,7 +328,7 @@ public final class PoolSetCommand extends CliCommand {
             }
             if (then.getFailback() && !now.getFailback()) {
                 sentences.add("An instance of higher priority takes the lease over when it has been healthy for "
-                        + HumanDuration.exact(then.getHoldDownMs()) + ".");
+                        + DurationText.exact(then.getHoldDownMs()) + ".");
             }
             return sentences;
         }
@@ -336,24 +336,24 @@ public final class PoolSetCommand extends CliCommand {
         private void addEffectsOnInstances(List<String> sentences) {
             if (now.getCheckInIntervalMs() != then.getCheckInIntervalMs()) {
                 sentences.add("Instances receive the new interval with their next check-in, within "
-                        + HumanDuration.roughAtMost(now.getCheckInIntervalMs() * 11 / 10) + ".");
+                        + DurationText.atMost(now.getCheckInIntervalMs() * 11 / 10) + ".");
             }
             if (then.getLeaseTtlMs() < now.getLeaseTtlMs()) {
                 sentences.add(
                         "The running lease is not shortened. The new TTL applies from the primary's next check-in.");
             } else if (then.getLeaseTtlMs() > now.getLeaseTtlMs()) {
                 sentences.add("From the primary's next check-in a failed primary is detected after "
-                        + HumanDuration.exact(then.getLeaseTtlMs()) + " instead of "
-                        + HumanDuration.exact(now.getLeaseTtlMs()) + ".");
+                        + DurationText.exact(then.getLeaseTtlMs()) + " instead of "
+                        + DurationText.exact(now.getLeaseTtlMs()) + ".");
             }
             if (then.getLeaseTtlMs() <= now.getCheckInIntervalMs() * 3 / 2) {
                 sentences.add(
-                        "Instances keep the old interval of " + HumanDuration.exact(now.getCheckInIntervalMs())
+                        "Instances keep the old interval of " + DurationText.exact(now.getCheckInIntervalMs())
                                 + " until their next check-in. This may be longer than the new TTL, so they may count as lost.");
             }
             if (then.getRetentionMs() < now.getRetentionMs()) {
                 sentences.add("Instances that have not checked in for more than "
-                        + HumanDuration.exact(then.getRetentionMs()) + " are forgotten.");
+                        + DurationText.exact(then.getRetentionMs()) + " are forgotten.");
             }
         }
     }

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -72,7 +72,7 @@ public final class PoolText {
     private static String holder(Pool pool) {
         if (pool.hasPrimary()) {
             return pool.getPrimary().getInstanceId() + ", epoch "
-                    + pool.getPrimary().getEpoch() + ", " + HumanDuration.rough(pool.getLeaseRemainingMs())
+                    + pool.getPrimary().getEpoch() + ", " + DurationText.rough(pool.getLeaseRemainingMs())
                     + " of the lease left";
         }
         return pool.getDesignated().isEmpty() ? "no primary" : "waiting for " + pool.getDesignated();
@@ -80,7 +80,7 @@ public final class PoolText {
 
     /** The remaining time of the lease; empty if no instance holds it. */
     public static String leaseLeft(Pool pool) {
-        return pool.hasPrimary() ? HumanDuration.rough(pool.getLeaseRemainingMs()) : "";
+        return pool.hasPrimary() ? DurationText.rough(pool.getLeaseRemainingMs()) : "";
     }
 
     /** The epoch of the primary; empty if there is none. */
@@ -124,7 +124,7 @@ public final class PoolText {
     public static String suspension(Suspension suspension) {
         String comment = suspension.getComment().isEmpty() ? "" : ": " + suspension.getComment();
         String until = suspension.hasRemainingMs()
-                ? "for another " + HumanDuration.roughAtMost(suspension.getRemainingMs())
+                ? "for another " + DurationText.atMost(suspension.getRemainingMs())
                 : "without an end time";
         return "by " + suspension.getActor() + comment + "; " + until;
     }
@@ -169,16 +169,16 @@ public final class PoolText {
     /** The settings' values by name, in a fixed order. */
     static Map<String, String> settingValues(PoolSettings settings) {
         Map<String, String> values = new LinkedHashMap<>();
-        values.put("check-in-interval", HumanDuration.exact(settings.getCheckInIntervalMs()));
-        values.put("lease-ttl", HumanDuration.exact(settings.getLeaseTtlMs()));
-        values.put("safety-margin", HumanDuration.exact(settings.getSafetyMarginMs()));
-        values.put("retention", HumanDuration.exact(settings.getRetentionMs()));
-        values.put("flap-window", HumanDuration.exact(settings.getFlapWindowMs()));
+        values.put("check-in-interval", DurationText.exact(settings.getCheckInIntervalMs()));
+        values.put("lease-ttl", DurationText.exact(settings.getLeaseTtlMs()));
+        values.put("safety-margin", DurationText.exact(settings.getSafetyMarginMs()));
+        values.put("retention", DurationText.exact(settings.getRetentionMs()));
+        values.put("flap-window", DurationText.exact(settings.getFlapWindowMs()));
         values.put("min-candidates", Integer.toString(settings.getMinCandidates()));
         values.put("bootstrap-wait", bootstrapWait(settings));
-        values.put("drain-timeout", HumanDuration.exact(settings.getDrainTimeoutMs()));
+        values.put("drain-timeout", DurationText.exact(settings.getDrainTimeoutMs()));
         values.put("failback", settings.getFailback() ? "yes" : "no");
-        values.put("hold-down", HumanDuration.exact(settings.getHoldDownMs()));
+        values.put("hold-down", DurationText.exact(settings.getHoldDownMs()));
         return values;
     }
 
@@ -192,6 +192,6 @@ public final class PoolText {
     }
 
     private static String bootstrapWait(PoolSettings settings) {
-        return settings.getBootstrapWaitMs() == 0 ? "0 (no limit)" : HumanDuration.exact(settings.getBootstrapWaitMs());
+        return settings.getBootstrapWaitMs() == 0 ? "0 (no limit)" : DurationText.exact(settings.getBootstrapWaitMs());
     }
 }

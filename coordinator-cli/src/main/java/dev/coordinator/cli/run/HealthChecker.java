@@ -1,7 +1,7 @@
 package dev.coordinator.cli.run;
 
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Membership;
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +98,7 @@ final class HealthChecker {
                 latestResult = "exited with " + process.exitValue();
                 return process.exitValue() == 0;
             }
-            latestResult = "took longer than " + HumanDuration.exact(timeout.toMillis());
+            latestResult = "took longer than " + DurationText.exact(timeout.toMillis());
             return false;
         } finally {
             if (process.isAlive()) {

@@ -3,7 +3,7 @@ package dev.coordinator.cli.run;
 import static com.google.common.collect.Comparators.max;
 import static com.google.common.collect.Comparators.min;
 
-import dev.coordinator.cli.text.HumanDuration;
+import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -131,7 +131,7 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
     }
 
     private static String exact(Duration duration) {
-        return HumanDuration.exact(duration.toMillis());
+        return DurationText.exact(duration.toMillis());
     }
 
     /**

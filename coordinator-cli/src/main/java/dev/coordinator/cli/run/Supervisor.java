@@ -3,13 +3,13 @@ package dev.coordinator.cli.run;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -184,7 +184,7 @@ final class Supervisor implements PrimaryListener {
         boolean fitsLease = budget.fitsInto(lease.remaining());
         if (fitsLease && budget.stop().compareTo(runConfig.budget().stop()) < 0) {
             reporter.accept("The lease of the pool is short: the program has "
-                    + HumanDuration.exact(budget.stop().toMillis()) + " to stop.");
+                    + DurationText.exact(budget.stop().toMillis()) + " to stop.");
         }
         return fitsLease;
     }

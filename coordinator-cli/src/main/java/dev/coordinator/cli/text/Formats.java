@@ -1,13 +1,14 @@
 package dev.coordinator.cli.text;
 
 import com.google.protobuf.Timestamp;
+import dev.coordinator.common.text.DurationText;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats of single values for people. Durations have their own class, {@link HumanDuration}. */
+/** Formats of single values for people. Durations have their own class, {@link DurationText}. */
 public final class Formats {
 
     private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB", "TiB", "PiB");

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.text;
 
+import dev.coordinator.common.text.DurationText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -39,7 +40,7 @@ public record ParsedTime(Optional<LocalDate> date, LocalTime time, ZoneId zone) 
         try {
             return read(trimmed, now, zone)
                     .map(time -> time.nearest(now, true))
-                    .orElseGet(() -> now.plus(HumanDuration.parse(trimmed.replaceFirst("^in ", ""))));
+                    .orElseGet(() -> now.plus(DurationText.parseOrThrow(trimmed.replaceFirst("^in ", ""))));
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + trimmed + "' is neither a time like 22:30 or 2026-03-01T22:30 nor a duration like 'in 10m'",
@@ -53,7 +54,7 @@ public record ParsedTime(Optional<LocalDate> date, LocalTime time, ZoneId zone) 
         try {
             return read(trimmed, now, zone)
                     .map(time -> time.nearest(now, false))
-                    .orElseGet(() -> now.minus(HumanDuration.parse(trimmed)));
+                    .orElseGet(() -> now.minus(DurationText.parseOrThrow(trimmed)));
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IllegalArgumentException(
                     "'" + trimmed + "' is neither a duration like 2h nor a time like 14:30 or 2026-03-01T14:30", e);

@@ -3,13 +3,13 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.cluster.NodeTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.text.HumanDuration;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.StatusResponse;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -88,7 +88,7 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Scree
     }
 
     private String read(DataSource source) {
-        return "read " + HumanDuration.rough(now.millisSince(source.time())) + " ago from " + source.node();
+        return "read " + DurationText.rough(now.millisSince(source.time())) + " ago from " + source.node();
     }
 
     private String stale(DataSource source) {
@@ -97,7 +97,7 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Scree
         }
         String what = source.isLatestPoll()
                 ? "STALE: possibly outdated data of " + source.node()
-                : "STALE: read " + HumanDuration.rough(now.millisSince(source.time())) + " ago from " + source.node();
+                : "STALE: read " + DurationText.rough(now.millisSince(source.time())) + " ago from " + source.node();
         return what + "; " + source.staleReason() + ". Remaining times are not updated.";
     }
 

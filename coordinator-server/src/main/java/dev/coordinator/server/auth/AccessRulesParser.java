@@ -9,7 +9,7 @@ import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.server.config.DurationText;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
 import java.nio.file.Path;
@@ -204,7 +205,7 @@ final class ValueFormats {
             List<String> names = new ArrayList<>();
             for (String each :
                     text.toLowerCase(Locale.ROOT).replaceFirst(",\\s*$", "").split(",", -1)) {
-                String name = each.strip();
+                String name = HostPort.withoutLastDot(each.strip());
                 if (name.length() > MAX_NAME || !NAME.matcher(name).matches()) {
                     return Optional.empty();
                 }

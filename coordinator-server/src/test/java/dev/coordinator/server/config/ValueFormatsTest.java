@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,7 @@ final class ValueFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1", "s", "-1s", "1.5s", "1 s", "1S", "1d", "1h30m", "1000000000s"})
+    @ValueSource(strings = {"", "1", "s", "-1s", "1S", "1w", "0.5ms", "1h30", "1000000000s"})
     void invalidDurationIsRejected(String written) {
         assertThat(DurationText.parse(written)).isEmpty();
     }
@@ -66,6 +67,7 @@ final class ValueFormatsTest {
         "127.0.0.1:7400, 127.0.0.1:7400",
         "[::1]:7400, [::1]:7400",
         "[2001:DB8::5]:7400, [2001:db8::5]:7400",
+        "N1.Example.:7400, n1.example.:7400",
         "[FE80::1%Eth0]:7400, [fe80::1%Eth0]:7400",
     })
     void addressIsParsedAndFormatted(String written, String shown) {
@@ -94,6 +96,9 @@ final class ValueFormatsTest {
                 "1.2.3.256:1",
                 "-a:1",
                 "a-:1",
+                "a..:1",
+                ".:1",
+                "10.0.0.1.:1",
                 "a b:1",
                 "a/b:1"
             })
@@ -104,6 +109,7 @@ final class ValueFormatsTest {
     @ParameterizedTest
     @CsvSource({
         "localhost:1, true",
+        "localhost.:1, true",
         "127.9.9.9:1, true",
         "[::1]:1, true",
         "[0:0:0:0:0:0:0:1]:1, true",

@@ -1,11 +1,11 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Requester;
-import dev.coordinator.server.config.DurationText;
 import dev.coordinator.v1.Severity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

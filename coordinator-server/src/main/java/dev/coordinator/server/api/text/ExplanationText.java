@@ -1,11 +1,11 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.Change.RankedCandidate.Verdict;
 import dev.coordinator.lease.Explanation;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.PrimaryView;
-import dev.coordinator.server.config.DurationText;
 import dev.coordinator.v1.Finding;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.DurationText;
 import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.IssuerCertificate;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
@@ -9,7 +10,6 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
-import dev.coordinator.server.config.DurationText;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import java.time.Duration;

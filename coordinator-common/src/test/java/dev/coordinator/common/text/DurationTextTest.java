@@ -1,4 +1,4 @@
-package dev.coordinator.cli.text;
+package dev.coordinator.common.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HumanDurationTest {
+class DurationTextTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -19,16 +19,19 @@ class HumanDurationTest {
         "1h30m, 5400000",
         "1h 1m 1.5s, 3661500",
         "7d, 604800000",
+        "2m0s, 120000",
+        "1.5m, 90000",
+        "10 minutes, 600000",
     })
     void durationsAreReadWithTheirUnits(String text, long millis) {
-        assertThat(HumanDuration.parse(text).toMillis()).isEqualTo(millis);
+        assertThat(DurationText.parseOrThrow(text).toMillis()).isEqualTo(millis);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "-1s", "1s x", "1,5s", "0.5ms", "1w", "99999999999s"})
     void anInvalidDurationIsRejected(String text) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> HumanDuration.parse(text))
+                .isThrownBy(() -> DurationText.parseOrThrow(text))
                 .withMessageContaining("'" + text + "'");
     }
 
@@ -45,19 +48,19 @@ class HumanDurationTest {
         "90061000, 1d 1h",
     })
     void elapsedTimeIsRoundedDown(long millis, String text) {
-        assertThat(HumanDuration.rough(millis)).isEqualTo(text);
+        assertThat(DurationText.rough(millis)).isEqualTo(text);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 0ms", "999, 999ms", "1001, 1.1s", "9901, 10s", "10000, 10s", "10001, 11s", "92100, 1m 33s"})
     void remainingTimeIsRoundedUp(long millis, String text) {
-        assertThat(HumanDuration.roughAtMost(millis)).isEqualTo(text);
+        assertThat(DurationText.atMost(millis)).isEqualTo(text);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1ms", "1500, 1.5s", "60000, 1m", "90061007, 1d 1h 1m 1.007s", "3600500, 1h 0.5s"})
     void settingsAreExactAndCanBeReadBack(long millis, String text) {
-        assertThat(HumanDuration.exact(millis)).isEqualTo(text);
-        assertThat(HumanDuration.parse(text).toMillis()).isEqualTo(millis);
+        assertThat(DurationText.exact(millis)).isEqualTo(text);
+        assertThat(DurationText.parseOrThrow(text).toMillis()).isEqualTo(millis);
     }
 }

@@ -1,8 +1,9 @@
-package dev.coordinator.cli.text;
+package dev.coordinator.common.text;
 
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,7 +11,10 @@ import java.util.regex.Pattern;
  * Parser and format of durations: {@code 500ms}, {@code 1.5s}, {@code 2m}, {@code 1h30m}, {@code 7d}, {@code 10
  * minutes}.
  */
-public final class HumanDuration {
+public final class DurationText {
+
+    /** More parts could overflow the number of milliseconds. */
+    private static final int MAX_PARTS = 100;
 
     private static final Pattern PART = Pattern.compile("\\G\\s*(\\d{1,9})(?:\\.(\\d{1,3}))?\\s*(ms|s|m|h|d"
             + "|seconds?|secs?|minutes?|mins?|hours?|days?)(?![a-z])");
@@ -21,30 +25,30 @@ public final class HumanDuration {
             "h", Duration.ofHours(1),
             "d", Duration.ofDays(1));
 
-    private HumanDuration() {}
+    private DurationText() {}
 
-    /**
-     * Parses a duration of one or more parts.
-     *
-     * @return a whole number of milliseconds
-     * @throws IllegalArgumentException if the text is invalid, with a message for the user
-     */
-    public static Duration parse(String text) {
+    /** Parses a duration of one or more parts; empty unless it is a whole number of milliseconds. */
+    public static Optional<Duration> parse(String text) {
         String trimmed = text.strip();
         if (trimmed.equals("0")) {
-            return Duration.ZERO;
+            return Optional.of(Duration.ZERO);
         }
         Duration total = Duration.ZERO;
         int end = 0;
         Matcher part = PART.matcher(trimmed);
-        while (part.find()) {
+        for (int parts = 0; parts < MAX_PARTS && part.find(); parts++) {
             total = total.plus(amount(part));
             end = part.end();
         }
-        if (end == 0 || end != trimmed.length() || !total.equals(Duration.ofMillis(total.toMillis()))) {
-            throw new IllegalArgumentException("'" + trimmed + "' is not a duration like 500ms, 30s, 2m or 1h30m");
-        }
-        return total;
+        boolean isValid = end > 0 && end == trimmed.length() && total.equals(Duration.ofMillis(total.toMillis()));
+        return isValid ? Optional.of(total) : Optional.empty();
+    }
+
+    /** As {@link #parse}, but throws an IllegalArgumentException with a message for the user. */
+    public static Duration parseOrThrow(String text) {
+        return parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text.strip() + "' is not a duration like 500ms, 30s, 2m or 1h30m"));
     }
 
     /** The short unit: "m" for "minutes". */
@@ -75,11 +79,24 @@ public final class HumanDuration {
     }
 
     /** Like {@link #rough}, but rounded up, for times that must not be understated. */
-    public static String roughAtMost(long millis) {
-        if (Long.compareUnsigned(millis, 10_000) < 0) {
-            return rough(millis < 1000 ? millis : (millis + 99) / 100 * 100);
+    public static String atMost(long millis) {
+        long hour = 3_600_000;
+        long unit =
+                millis < 1000 ? 1 : millis < 10_000 ? 100 : millis < hour ? 1000 : millis < 24 * hour ? 60_000 : hour;
+        return rough((millis + unit - 1) / unit * unit);
+    }
+
+    /** In the largest single unit that is exact, for configuration files: {@code 90s}. */
+    public static String write(Duration duration) {
+        long millis = duration.toMillis();
+        if (millis % 1000 != 0) {
+            return millis + "ms";
         }
-        return exact((Long.divideUnsigned(millis - 1, 1000) + 1) * 1000);
+        long seconds = millis / 1000;
+        if (seconds % 60 != 0 || seconds == 0) {
+            return seconds + "s";
+        }
+        return seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds / 60 + "m";
     }
 
     /** For latencies: {@code 0.3ms}, {@code 12ms}, {@code 1.4s}. */
