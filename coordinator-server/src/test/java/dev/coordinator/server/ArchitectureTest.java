@@ -44,7 +44,8 @@ final class ArchitectureTest {
             entry("membership", Set.of("cluster", "replication")),
             entry("raft", Set.of("cluster", "replication", "membership", "tls")),
             entry("watch", Set.of()),
-            entry("webhook", Set.of("outbox", "config")),
+            entry("outbound", Set.of()),
+            entry("webhook", Set.of("outbox", "config", "outbound")),
             entry("metrics", Set.of("outbox", "auth", "webhook")),
             entry(
                     "api",
@@ -61,7 +62,7 @@ final class ArchitectureTest {
                             "signing")),
             entry("dns", Set.of("cluster", "replication", "auth", "config")),
             entry("config", Set.of("cluster")),
-            entry("auth", Set.of("config")),
+            entry("auth", Set.of("config", "outbound")),
             entry("tls", Set.of("config", "cluster")),
             entry("node", allPackages()));
 
@@ -227,6 +228,7 @@ final class ArchitectureTest {
                 "auth",
                 "config",
                 "tls",
+                "outbound",
                 "signing",
                 "node"));
     }

@@ -1,5 +1,8 @@
 package dev.coordinator.server.api;
 
+import com.google.common.escape.Escaper;
+import com.google.common.escape.Escapers;
+import com.google.gson.JsonObject;
 import dev.coordinator.gateway.http.GatewayJson;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
@@ -9,37 +12,58 @@ import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
 import dev.coordinator.v1.Missed;
 import dev.coordinator.v1.WebhookEvent;
 import java.util.Locale;
+import java.util.Set;
 
 /** Builds the JSON of webhook events, in the same format as responses of the API. */
 public final class WebhookEventJson implements PayloadWriter {
 
-    private final String clusterId;
+    private static final Escaper SLACK_ESCAPER = Escapers.builder()
+            .addEscape('&', "&amp;")
+            .addEscape('<', "&lt;")
+            .addEscape('>', "&gt;")
+            .build();
 
-    /** @param clusterId id of this cluster */
-    public WebhookEventJson(String clusterId) {
+    private final String clusterId;
+    private final Set<String> textOnly;
+
+    /** @param textOnly names of the webhooks that receive no field but {@code text} */
+    public WebhookEventJson(String clusterId, Set<String> textOnly) {
         this.clusterId = clusterId;
+        this.textOnly = Set.copyOf(textOnly);
     }
 
     @Override
     public String event(WebhookName webhook, String id, Event event) {
         Change change = event.change();
         dev.coordinator.v1.Change message = PoolProtoMapper.change(event.id().index(), change);
-        return GatewayJson.print(envelope(webhook, id)
+        return print(envelope(webhook, id, message.getPool() + ": " + message.getText())
                 .setType("pool." + change.kind().name().toLowerCase(Locale.ROOT))
                 .setTimestamp(message.getTime())
-                .setChange(message)
-                .build());
+                .setChange(message));
     }
 
     @Override
     public String missed(WebhookName webhook, String id, ChangeId upTo) {
-        return GatewayJson.print(envelope(webhook, id)
+        return print(envelope(webhook, id, "Some events of the cluster " + clusterId + " were not delivered.")
                 .setType("missed")
-                .setMissed(Missed.newBuilder().setUpToLogIndex(upTo.index()))
-                .build());
+                .setMissed(Missed.newBuilder().setUpToLogIndex(upTo.index())));
     }
 
-    private WebhookEvent.Builder envelope(WebhookName webhook, String id) {
-        return WebhookEvent.newBuilder().setId(id).setClusterId(clusterId).setWebhook(webhook.value());
+    /** The text is escaped, so that an operator's comment can't become a link or a mention. */
+    private WebhookEvent.Builder envelope(WebhookName webhook, String id, String text) {
+        return WebhookEvent.newBuilder()
+                .setId(id)
+                .setClusterId(clusterId)
+                .setWebhook(webhook.value())
+                .setText(SLACK_ESCAPER.escape(text));
+    }
+
+    private String print(WebhookEvent.Builder event) {
+        if (!textOnly.contains(event.getWebhook())) {
+            return GatewayJson.print(event.build());
+        }
+        JsonObject body = new JsonObject();
+        body.addProperty("text", event.getText());
+        return body.toString();
     }
 }

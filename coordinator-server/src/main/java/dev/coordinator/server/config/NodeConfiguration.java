@@ -305,7 +305,17 @@ public record NodeConfiguration(
             Duration timeout,
             Duration giveUpAfter,
             int maxInFlight,
-            boolean insecure) {
+            boolean insecure,
+            Optional<Path> headersFile,
+            BodyFormat format) {
+
+        /** Body of the requests. */
+        public enum BodyFormat {
+            /** The whole event. */
+            EVENT,
+            /** Only its text, for chats that reject other fields. */
+            SLACK
+        }
 
         public WebhookSettings {
             events = List.copyOf(events);

@@ -3,6 +3,7 @@ package dev.coordinator.server.config;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
+import dev.coordinator.server.config.NodeConfiguration.WebhookSettings.BodyFormat;
 import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -31,7 +32,9 @@ final class WebhookListFormat implements ValueFormat<List<WebhookSettings>> {
             "timeout",
             "give_up_after",
             "max_in_flight",
-            "insecure");
+            "insecure",
+            "headers_file",
+            "format");
 
     private static final ValueFormat<String> NAME = ValueFormats.id("A-Za-z0-9_-");
     private static final ValueFormat<URI> URL = new UrlFormat();
@@ -102,7 +105,9 @@ final class WebhookListFormat implements ValueFormat<List<WebhookSettings>> {
                 fields.optional("timeout", TIMEOUT).orElse(Duration.ofSeconds(10)),
                 fields.optional("give_up_after", GIVE_UP).orElse(Duration.ofDays(1)),
                 fields.optional("max_in_flight", IN_FLIGHT).orElse(8),
-                insecure);
+                insecure,
+                fields.optional("headers_file", ValueFormats.file()),
+                fields.optional("format", ValueFormats.choice(BodyFormat.class)).orElse(BodyFormat.EVENT));
         url.ifPresent(known -> checkSafe(known, ca.isPresent(), insecure, fields));
         return name.isPresent() && url.isPresent() && secrets.isPresent() ? Optional.of(rest) : Optional.empty();
     }
@@ -157,7 +162,7 @@ final class WebhookListFormat implements ValueFormat<List<WebhookSettings>> {
             if (value.getHost() == null
                     && String.valueOf(value.getRawAuthority()).contains("_")) {
                 return Optional.of(
-                        "has a host name with an underscore, which Java's HTTP client rejects; use another name of"
+                        "has a host name with an underscore, which Java's URL parser rejects; use another name of"
                                 + " the host, or its address");
             }
             return host(value).isPresent() ? Optional.empty() : Optional.of("must be " + limits());

@@ -12,6 +12,7 @@ import dev.coordinator.server.replication.CommandPipeline;
 import dev.coordinator.server.webhook.Webhooks;
 import dev.coordinator.server.webhook.Webhooks.WebhookContext;
 import java.security.SecureRandom;
+import java.util.stream.Collectors;
 
 /** Creates the webhooks of a node with their settings, message bodies and metrics. */
 final class WebhookFactory {
@@ -23,7 +24,7 @@ final class WebhookFactory {
      *
      * @throws ConfigurationException if a file that the configuration names can't be used
      */
-    static void open(
+    static Webhooks open(
             NodeConfiguration configuration,
             Outbox outbox,
             CommandPipeline commandPipeline,
@@ -41,6 +42,7 @@ final class WebhookFactory {
         threads.onClose(webhooks::close);
         threads.every100Millis(webhooks::tick);
         threads.everySecond(webhooks::reloadFiles);
+        return webhooks;
     }
 
     /** @throws ConfigurationException if a file that the configuration names can't be used */
@@ -59,7 +61,12 @@ final class WebhookFactory {
         return new WebhookContext(
                 cluster,
                 ServerVersion.current(),
-                new WebhookEventJson(cluster),
+                new WebhookEventJson(
+                        cluster,
+                        configuration.webhooks().stream()
+                                .filter(webhook -> webhook.format() == WebhookSettings.BodyFormat.SLACK)
+                                .map(WebhookSettings::name)
+                                .collect(Collectors.toSet())),
                 metrics,
                 System::nanoTime,
                 System::currentTimeMillis,

@@ -6,44 +6,34 @@ import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
+import dev.coordinator.server.outbound.HeadersFile;
+import dev.coordinator.server.outbound.OutboundClient;
+import dev.coordinator.server.outbound.OutboundFailures;
+import dev.coordinator.server.outbound.OutboundResponse;
+import dev.coordinator.server.outbound.TrustedAuthorities;
 import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.CancellationException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,8 +46,11 @@ final class HttpWebhookTransport implements WebhookTransport {
     private static final Logger LOG = LoggerFactory.getLogger(HttpWebhookTransport.class);
     private static final Duration MAX_RETRY_AFTER = Duration.ofNanos(Backoff.MAX_RETRY_AFTER_NANOS);
 
+    /** A longer response closes the connection; only the status matters. */
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
+
     /** What was made of the files. */
-    private record SigningClient(WebhookSigner webhookSigner, HttpClient client) {}
+    private record SigningClient(WebhookSigner webhookSigner, Map<String, String> headers, OutboundClient client) {}
 
     private final WebhookSettings settings;
     private final Executor executor;
@@ -69,8 +62,8 @@ final class HttpWebhookTransport implements WebhookTransport {
     /**
      * Creates a transport that is ready to send.
      *
-     * @param executor runs the tasks of the HTTP client, which may wait for a name server
-     * @throws ConfigurationException if a secret or the authorities cannot be used
+     * @param executor runs the requests, each on a thread of its own
+     * @throws ConfigurationException if one of its files cannot be used
      */
     HttpWebhookTransport(
             WebhookSettings settings,
@@ -88,10 +81,15 @@ final class HttpWebhookTransport implements WebhookTransport {
         logFiles();
     }
 
-    /** Reloads the secrets and authorities if they have changed. May block on the disk. */
+    /** Reloads the secrets, headers and authorities if they have changed. May block on the disk. */
     void reloadFiles() {
+        OutboundClient before = files.value().client();
         switch (files.tick()) {
-            case RELOADED, RESTORED -> logFiles();
+            case RELOADED -> {
+                before.close();
+                logFiles();
+            }
+            case RESTORED -> logFiles();
             case REJECTED ->
                 LOG.error(
                         "event=webhook-files-not-read webhook={} why=\"{}\"",
@@ -101,8 +99,13 @@ final class HttpWebhookTransport implements WebhookTransport {
         }
     }
 
+    /** Closes the idle connections. */
+    void close() {
+        files.value().client().close();
+    }
+
     private void logFiles() {
-        settings.secretFiles().stream()
+        Stream.concat(settings.secretFiles().stream(), settings.headersFile().stream())
                 .filter(BoundedTextFile::isWorldReadable)
                 .forEach(file ->
                         LOG.warn("event=webhook-secret-for-everyone webhook={} file={}", settings.name(), file));
@@ -122,15 +125,27 @@ final class HttpWebhookTransport implements WebhookTransport {
                             "must contain whsec_ and the base64 of 24 to 64 random bytes; create it with:"
                                     + " echo \"whsec_$(openssl rand -base64 32)\"")));
         }
-        HttpClient.Builder client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(settings.timeout())
-                .executor(executor);
-        if (settings.caFile().isPresent()) {
-            client.sslContext(trusting(settings.caFile().get(), reader));
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.put("Content-Type", "application/json");
+        headers.put("User-Agent", userAgent);
+        parse(settings.headersFile(), reader, HeadersFile::parse).ifPresent(headers::putAll);
+        Optional<SSLContext> trust = parse(settings.caFile(), reader, TrustedAuthorities::parse);
+        return new SigningClient(
+                new WebhookSigner(secrets),
+                headers,
+                new OutboundClient(settings.url(), trust, settings.timeout(), executor, timer));
+    }
+
+    private <T> Optional<T> parse(Optional<Path> file, FileReader reader, Function<String, T> parser)
+            throws ConfigurationException {
+        if (file.isEmpty()) {
+            return Optional.empty();
         }
-        return new SigningClient(new WebhookSigner(secrets), client.build());
+        try {
+            return Optional.of(parser.apply(read(file.get(), reader)));
+        } catch (IllegalArgumentException e) {
+            throw unusable(file.get(), String.valueOf(e.getMessage()));
+        }
     }
 
     private String read(Path file, FileReader reader) throws ConfigurationException {
@@ -145,74 +160,26 @@ final class HttpWebhookTransport implements WebhookTransport {
         return new ConfigurationException("webhook " + settings.name(), file + " " + why);
     }
 
-    /** Returns a context that trusts the authorities in this file and no others. */
-    private SSLContext trusting(Path file, FileReader reader) throws ConfigurationException {
-        byte[] pem = read(file, reader).getBytes(StandardCharsets.ISO_8859_1);
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
-                store.setCertificateEntry("authority-" + store.size(), certificate);
-            }
-            if (store.size() == 0) {
-                throw unusable(file, "contains no certificate");
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (ConfigurationException e) {
-            throw e;
-        } catch (GeneralSecurityException | IOException e) {
-            throw unusable(file, "contains no valid PEM certificates: " + e.getMessage());
-        }
-    }
-
     @Override
     public void send(WebhookMessage message, Consumer<DeliveryResult> callback) {
-        try {
-            SigningClient now = files.value();
-            CompletableFuture<DeliveryResult> received = new CompletableFuture<>();
-            CompletableFuture<HttpResponse<Boolean>> sent = now.client()
-                    .sendAsync(request(message, now.webhookSigner()), answer -> {
-                        received.complete(read(answer));
-                        return new DiscardingBodySubscriber();
-                    });
-            ScheduledFuture<?> end =
-                    timer.schedule(() -> sent.cancel(true), settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<?> unused = sent.whenComplete((answer, failed) -> {
-                end.cancel(false);
-                callback.accept(received.getNow(DeliveryResult.noResponse(why(failed))));
-            });
-        } catch (RejectedExecutionException closed) {
-            callback.accept(DeliveryResult.noResponse("the node is stopping"));
-        }
-    }
-
-    private HttpRequest request(WebhookMessage message, WebhookSigner webhookSigner) {
+        SigningClient now = files.value();
         long seconds = TimeUnit.MILLISECONDS.toSeconds(wallMillis.getAsLong());
-        return HttpRequest.newBuilder(settings.url())
-                .timeout(settings.timeout())
-                .header("Content-Type", "application/json")
-                .header("User-Agent", userAgent)
-                .header("webhook-id", message.id())
-                .header("webhook-timestamp", Long.toString(seconds))
-                .header("webhook-signature", webhookSigner.signatures(message.id(), seconds, message.body()))
-                .header("coordinator-webhook-keys", webhookSigner.keyIds())
-                .POST(HttpRequest.BodyPublishers.ofString(message.body()))
-                .build();
+        Map<String, String> headers = new LinkedHashMap<>(now.headers());
+        headers.put("webhook-id", message.id());
+        headers.put("webhook-timestamp", Long.toString(seconds));
+        headers.put("webhook-signature", now.webhookSigner().signatures(message.id(), seconds, message.body()));
+        headers.put("coordinator-webhook-keys", now.webhookSigner().keyIds());
+        CompletableFuture<?> unused = now.client()
+                .post(headers, message.body(), MAX_RESPONSE_BYTES)
+                .thenApply(HttpWebhookTransport::result)
+                .exceptionally(failure -> DeliveryResult.noResponse(OutboundFailures.describe(failure)))
+                .thenAccept(callback);
     }
 
-    /** The status alone decides, even if reading the body fails. */
-    private static DeliveryResult read(HttpResponse.ResponseInfo answer) {
+    private static DeliveryResult result(OutboundResponse response) {
         return DeliveryResult.ofStatus(
-                answer.statusCode(),
-                answer.headers()
-                        .firstValue("Retry-After")
-                        .map(HttpWebhookTransport::seconds)
-                        .orElse(Duration.ZERO));
+                response.status(),
+                response.retryAfter().map(HttpWebhookTransport::seconds).orElse(Duration.ZERO));
     }
 
     /** A date, or a value that is not understood, requests no delay. */
@@ -220,66 +187,5 @@ final class HttpWebhookTransport implements WebhookTransport {
         boolean number = !text.isEmpty() && text.length() <= 9 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         Duration asked = number ? Duration.ofSeconds(Long.parseLong(text)) : Duration.ZERO;
         return asked.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : asked;
-    }
-
-    /** Description of a failure that contains nothing of the URL, as the library's message might. */
-    private static String why(@Nullable Throwable failed) {
-        Throwable cause =
-                failed instanceof CompletionException && failed.getCause() != null ? failed.getCause() : failed;
-        if (cause instanceof CancellationException || cause instanceof HttpTimeoutException) {
-            return "no response in time";
-        }
-        if (cause instanceof java.net.ConnectException) {
-            return "cannot connect";
-        }
-        if (cause instanceof SSLException) {
-            return "TLS failed: " + cause.getClass().getSimpleName();
-        }
-        return cause instanceof IOException
-                ? "the connection broke"
-                : "not sent: " + (cause == null ? "" : cause.getClass().getSimpleName());
-    }
-
-    /** Reads and discards a response body, so that the connection can be reused. */
-    static final class DiscardingBodySubscriber implements BodySubscriber<Boolean> {
-
-        /** A longer body closes the connection; only the status matters. */
-        static final long MAX_BYTES = 64 << 10;
-
-        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-        private Flow.@Nullable Subscription subscription;
-        private long read;
-
-        @Override
-        public CompletionStage<Boolean> getBody() {
-            return done;
-        }
-
-        @Override
-        public void onSubscribe(Flow.Subscription given) {
-            subscription = given;
-            given.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onNext(List<ByteBuffer> buffers) {
-            for (ByteBuffer buffer : buffers) {
-                read += buffer.remaining();
-            }
-            if (read > MAX_BYTES && subscription != null) {
-                subscription.cancel();
-                done.complete(false);
-            }
-        }
-
-        @Override
-        public void onError(Throwable failed) {
-            done.complete(false);
-        }
-
-        @Override
-        public void onComplete() {
-            done.complete(true);
-        }
     }
 }

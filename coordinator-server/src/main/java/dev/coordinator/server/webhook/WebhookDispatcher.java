@@ -66,6 +66,7 @@ final class WebhookDispatcher {
     private int noticeFailures;
     private long noticeDue;
     private volatile DeliveryProgress progress = DeliveryProgress.NONE;
+    private Optional<String> lastFailure = Optional.empty();
     private volatile WebhookStatus status;
     private volatile long oldest;
 
@@ -96,7 +97,7 @@ final class WebhookDispatcher {
         this.backoff = backoff;
         this.breaker = new CircuitBreaker(name, settings.host(), backoff);
         this.origin = monotonicNanos.getAsLong();
-        this.status = new WebhookStatus(name, 0, 0, false);
+        this.status = new WebhookStatus(name, 0, 0, false, Optional.empty());
     }
 
     /** Starts to send, from the given progress: this node became the leader. */
@@ -122,6 +123,7 @@ final class WebhookDispatcher {
         noticeFailures = 0;
         noticeDue = 0;
         breaker.reset();
+        lastFailure = Optional.empty();
         position = ChangeId.NONE;
         missedUpTo = ChangeId.NONE;
         missedNoticeSentUpTo = ChangeId.NONE;
@@ -137,7 +139,7 @@ final class WebhookDispatcher {
     WebhookStatus status() {
         WebhookStatus last = status;
         long waited = last.queued() == 0 ? 0 : Math.max(1, monotonicNanos.getAsLong() - oldest);
-        return new WebhookStatus(name, last.queued(), waited, last.failing());
+        return new WebhookStatus(name, last.queued(), waited, last.failing(), last.failure());
     }
 
     /** Sends what can be sent now. */
@@ -237,6 +239,7 @@ final class WebhookDispatcher {
                 result -> thread.execute(() -> {
                     if (of == generation) {
                         inFlight--;
+                        lastFailure = result.failure();
                         handler.handle(result, sentAt);
                         sendReady();
                     }
@@ -333,7 +336,7 @@ final class WebhookDispatcher {
         Optional<QueuedEvent> first = poolQueues.first();
         ChangeId next = first.map(queued -> queued.event().id()).orElse(position);
         oldest = first.map(QueuedEvent::nanos).orElse(0L);
-        status = new WebhookStatus(name, poolQueues.size(), 0, breaker.isFailing());
+        status = new WebhookStatus(name, poolQueues.size(), 0, breaker.isFailing(), lastFailure);
         progress = new DeliveryProgress(next, missedUpTo, missedNoticeSentUpTo);
     }
 

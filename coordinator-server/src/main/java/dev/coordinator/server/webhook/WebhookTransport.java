@@ -4,6 +4,7 @@ import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sends messages to a receiver. */
@@ -39,6 +40,11 @@ interface WebhookTransport {
                 default -> status >= 200 && status < 300 ? AttemptOutcome.DELIVERED : AttemptOutcome.FAILED;
             };
             return new DeliveryResult(verdict, "status " + status, retryAfter);
+        }
+
+        /** Returns why nothing was delivered; empty: the message was delivered. */
+        Optional<String> failure() {
+            return verdict == AttemptOutcome.DELIVERED ? Optional.empty() : Optional.of(why);
         }
 
         /** There was no response. */

@@ -25,13 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Worker for one webhook, with threads of its own: one decides what to send, and two run the HTTP client, which may
- * wait for DNS and TLS.
+ * Worker for one webhook, with threads of its own: one decides what to send, and each request in flight has one,
+ * which waits for DNS and the receiver.
  */
 final class WebhookWorker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebhookWorker.class);
-    private static final int SENDING_THREADS = 2;
     private static final long IDLE_SECONDS = 30;
 
     private final WebhookName name;
@@ -56,8 +55,8 @@ final class WebhookWorker implements AutoCloseable {
         thread.setRemoveOnCancelPolicy(true);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         sending = new ThreadPoolExecutor(
-                SENDING_THREADS,
-                SENDING_THREADS,
+                settings.maxInFlight(),
+                settings.maxInFlight(),
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
@@ -69,7 +68,7 @@ final class WebhookWorker implements AutoCloseable {
         try {
             sender = new HttpWebhookTransport(settings, sending, thread, context.wallMillis(), context.version());
         } catch (ConfigurationException unusable) {
-            close();
+            stopThreads();
             throw unusable;
         }
         WebhookClient client =
@@ -133,6 +132,11 @@ final class WebhookWorker implements AutoCloseable {
 
     @Override
     public void close() {
+        stopThreads();
+        sender.close();
+    }
+
+    private void stopThreads() {
         thread.shutdownNow();
         sending.shutdownNow();
     }

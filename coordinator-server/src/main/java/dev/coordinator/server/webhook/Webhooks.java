@@ -10,6 +10,7 @@ import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -179,9 +180,11 @@ public final class Webhooks implements AutoCloseable {
      *
      * @param queued number of events that wait here, those in flight included
      * @param oldestNanos how long the oldest of them has waited; 0 if none waits
-     * @param failing whether the latest attempt failed
+     * @param failing whether the latest attempt failed, and requests are paused
+     * @param failure why the latest attempt delivered nothing, also if the receiver rejected it; empty: it succeeded
      */
-    public record WebhookStatus(WebhookName webhook, int queued, long oldestNanos, boolean failing) {}
+    public record WebhookStatus(
+            WebhookName webhook, int queued, long oldestNanos, boolean failing, Optional<String> failure) {}
 
     /** Metrics of deliveries. Called on any thread; must not block. */
     public interface DeliveryMetrics {

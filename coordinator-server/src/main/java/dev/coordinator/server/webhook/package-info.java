@@ -9,7 +9,7 @@
  *
  * <p>The requests follow Standard Webhooks (standardwebhooks.com), version 1.
  *
- * <p><b>May import</b> {@code config}, {@code outbox} and {@code lease}.
+ * <p><b>May import</b> {@code config}, {@code outbound}, {@code outbox} and {@code lease}.
  */
 @NullMarked
 package dev.coordinator.server.webhook;

@@ -41,7 +41,25 @@ final class WebhookRulesTest {
                         Duration.ofSeconds(10),
                         Duration.ofHours(24),
                         8,
-                        false));
+                        false,
+                        Optional.empty(),
+                        WebhookSettings.BodyFormat.EVENT));
+    }
+
+    @Test
+    void durationsHaveTheSameFormsAsInCoordctl() throws Exception {
+        assertThat(webhook(", give_up_after: 1d").giveUpAfter()).hasHours(24);
+        assertThat(webhook(", give_up_after: 1m30s").giveUpAfter()).hasSeconds(90);
+        assertThat(webhook(", give_up_after: 1h 30m").giveUpAfter()).hasMinutes(90);
+        assertThat(webhook(", timeout: 1.5s").timeout()).hasMillis(1_500);
+    }
+
+    @Test
+    void headersAndFormatCanBeSet() throws Exception {
+        WebhookSettings read = webhook(", headers_file: /headers, format: slack");
+
+        assertThat(read.headersFile()).contains(Path.of("/headers"));
+        assertThat(read.format()).isEqualTo(WebhookSettings.BodyFormat.SLACK);
     }
 
     @Test
@@ -102,7 +120,7 @@ final class WebhookRulesTest {
         assertThat(errorsAt("https://my_service/s3cret"))
                 .containsExactly(
                         "coordinator.yaml:9:31: webhooks[0].url: has a host name with an underscore, which Java's"
-                                + " HTTP client rejects; use another name of the host, or its address");
+                                + " URL parser rejects; use another name of the host, or its address");
         assertThat(errorsAt("s3cret")).noneMatch(problem -> problem.contains("s3cret"));
         assertThat(errorsAt("https://h.example/ s3cret")).noneMatch(problem -> problem.contains("s3cret"));
     }
@@ -112,7 +130,8 @@ final class WebhookRulesTest {
         assertThat(errors("[{name: \"a b\", url: \"https://h.example\", secret_files: [], event: [granted]}]"))
                 .containsExactlyInAnyOrder(
                         "coordinator.yaml:9:70: webhooks[0].event: unknown key; a webhook has name, url, pools,"
-                                + " events, secret_files, ca_file, timeout, give_up_after, max_in_flight, insecure",
+                                + " events, secret_files, ca_file, timeout, give_up_after, max_in_flight, insecure,"
+                                + " headers_file, format",
                         "coordinator.yaml:9:19: webhooks[0].name: must be 1 to 64 characters of [A-Za-z0-9_-], not \"a"
                                 + " b\"",
                         "coordinator.yaml:9:66: webhooks[0].secret_files: must list 1 to 4 files, not 0");

@@ -67,7 +67,9 @@ final class ExportedMetrics {
         metricsRegistry.state().updateRequired(Map.of("p", 1));
         metricsRegistry
                 .webhooks()
-                .registerGauges(List.of("w"), () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true)));
+                .registerGauges(
+                        List.of("w"),
+                        () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true, Optional.empty())));
         metricsRegistry.webhooks().attemptEnded(new WebhookName("w"), AttemptOutcome.DELIVERED, 1);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),

@@ -71,7 +71,9 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
                 Duration.ofSeconds(1),
                 Duration.ofMinutes(10),
                 maxInFlight,
-                true);
+                true,
+                Optional.empty(),
+                WebhookSettings.BodyFormat.EVENT);
         webhookDispatcher = another();
         report(DeliveryProgress.NONE);
     }

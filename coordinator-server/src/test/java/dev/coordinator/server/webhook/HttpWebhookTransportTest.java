@@ -11,36 +11,31 @@ import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Delivery of single webhook requests over real connections. */
 final class HttpWebhookTransportTest {
@@ -53,6 +48,7 @@ final class HttpWebhookTransportTest {
     @TempDir
     Path folder;
 
+    private Optional<Path> headersFile = Optional.empty();
     private final ExecutorService executor = Executors.newFixedThreadPool(2);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -117,6 +113,45 @@ final class HttpWebhookTransportTest {
         assertThat(WebhookSecret.parse("whsec_" + "a".repeat(32) + "\n" + "b".repeat(32)))
                 .as("two secrets")
                 .isEmpty();
+    }
+
+    @Test
+    void headersOfAFileAreSentAndReloaded() throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("headers"), "\uFEFF# pager\r\nAuthorization:  Token a:b \r\n\r\nuser-agent: mine");
+        headersFile = Optional.of(file);
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (Receiver receiver = Receiver.answering(exchange -> {
+            seen.add(exchange.getRequestHeaders().get("Authorization") + " "
+                    + exchange.getRequestHeaders().get("User-Agent"));
+            exchange.sendResponseHeaders(204, -1);
+        })) {
+            HttpWebhookTransport sender = sender(receiver.url(), secret("s", NEW));
+            send(sender);
+            Files.writeString(file, "Authorization: next\n");
+            sender.reloadFiles();
+            sender.reloadFiles();
+            send(sender);
+
+            assertThat(seen).containsExactly("[Token a:b] [mine]", "[next] [coordinator/1.2.3]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Bearer s3cret                 | line 1: must be a name, a colon and a value
+            A: s3cret~B:                  | line 2: must be a name, a colon and a value
+            A: s3cretä                    | line 1: must be a name, a colon and a value
+            A: s3cret~a: s3cret           | line 2: a is listed twice
+            Webhook-Signature: s3cret     | line 1: the node sets Webhook-Signature itself
+            ~                             | contains no header
+            """)
+    void invalidHeadersFileIsRejectedWithoutShowingAValue(String lines, String error) throws Exception {
+        headersFile = Optional.of(Files.writeString(folder.resolve("headers"), lines.replace('~', '\n')));
+
+        assertThatThrownBy(() -> sender(URI.create("http://127.0.0.1:1"), secret("s", NEW)))
+                .hasMessageContaining("headers " + error)
+                .hasMessageNotContaining("s3cret");
     }
 
     @Test
@@ -212,7 +247,7 @@ final class HttpWebhookTransportTest {
         Path ca = right.writeTo(folder, "right.crt");
         Path other = new TestAuthority("wrong").writeTo(folder, "wrong.crt");
         right.node("hooks").writeTo(folder, "hooks");
-        try (Receiver receiver = Receiver.withTls(serving(folder.resolve("hooks.crt"), folder.resolve("hooks.key")))) {
+        try (Receiver receiver = Receiver.withTls(folder.resolve("hooks.crt"), folder.resolve("hooks.key"))) {
             assertThat(send(trusting(receiver.url(), ca)).verdict()).isEqualTo(AttemptOutcome.DELIVERED);
             assertThat(send(trusting(receiver.url(), other)).why()).startsWith("TLS failed");
             assertThat(receiver.requests()).hasSize(1);
@@ -221,26 +256,6 @@ final class HttpWebhookTransportTest {
         assertThatThrownBy(() -> trusting(URI.create("https://127.0.0.1:1"), none))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("none.crt contains no valid PEM certificates");
-    }
-
-    private static SSLContext serving(Path certificate, Path key) throws Exception {
-        String pem = Files.readString(key).replaceAll("-----[A-Z ]+-----|\\s", "");
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        try (InputStream in = Files.newInputStream(certificate)) {
-            store.setKeyEntry(
-                    "own",
-                    KeyFactory.getInstance("EC")
-                            .generatePrivate(
-                                    new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem))),
-                    new char[0],
-                    new Certificate[] {CertificateFactory.getInstance("X.509").generateCertificate(in)});
-        }
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, new char[0]);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), null, null);
-        return context;
     }
 
     private HttpWebhookTransport trusting(URI url, Path ca) throws Exception {
@@ -277,7 +292,18 @@ final class HttpWebhookTransportTest {
     private HttpWebhookTransport sender(URI url, Optional<Path> ca, Duration timeout, Path... secrets)
             throws ConfigurationException {
         WebhookSettings settings = new WebhookSettings(
-                "pager", url, "*", List.of(), List.of(secrets), ca, timeout, Duration.ofHours(1), 1, true);
+                "pager",
+                url,
+                "*",
+                List.of(),
+                List.of(secrets),
+                ca,
+                timeout,
+                Duration.ofHours(1),
+                1,
+                true,
+                headersFile,
+                WebhookSettings.BodyFormat.EVENT);
         return new HttpWebhookTransport(settings, executor, timer, () -> NOW_MILLIS, "1.2.3");
     }
 

@@ -6,14 +6,24 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Webhook receiver on loopback with responses that the test sets. */
@@ -44,10 +54,35 @@ public final class Receiver implements AutoCloseable {
     }
 
     /** Receiver with TLS that answers every request with 200. */
-    public static Receiver withTls(SSLContext context) throws IOException {
+    public static Receiver withTls(Path certificate, Path key) throws Exception {
+        return withTls(certificate, key, exchange -> exchange.sendResponseHeaders(200, -1));
+    }
+
+    /** As {@link #answering(HttpHandler)}, with TLS. */
+    public static Receiver withTls(Path certificate, Path key, HttpHandler handler) throws Exception {
         HttpsServer https = HttpsServer.create();
-        https.setHttpsConfigurator(new HttpsConfigurator(context));
-        return new Receiver(https, exchange -> exchange.sendResponseHeaders(200, -1));
+        https.setHttpsConfigurator(new HttpsConfigurator(serving(certificate, key)));
+        return new Receiver(https, handler);
+    }
+
+    private static SSLContext serving(Path certificate, Path key) throws Exception {
+        String pem = Files.readString(key).replaceAll("-----[A-Z ]+-----|\\s", "");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(certificate)) {
+            store.setKeyEntry(
+                    "own",
+                    KeyFactory.getInstance("EC")
+                            .generatePrivate(
+                                    new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem))),
+                    new char[0],
+                    new Certificate[] {CertificateFactory.getInstance("X.509").generateCertificate(in)});
+        }
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, new char[0]);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
     }
 
     /** Receiver that answers every request with this status and an empty body. */

@@ -103,6 +103,7 @@ final class WebhookDispatcherTest {
 
         assertThat(dispatcherFixture.open()).hasSize(4);
         assertThat(dispatcherFixture.webhookDispatcher.status().failing()).isFalse();
+        assertThat(dispatcherFixture.webhookDispatcher.status().failure()).isEmpty();
     }
 
     @Test
@@ -137,6 +138,7 @@ final class WebhookDispatcherTest {
 
         assertThat(dispatcherFixture.open()).containsExactly("a@2-1");
         assertThat(dispatcherFixture.metered("dead")).containsExactly("dead REFUSED");
+        assertThat(dispatcherFixture.webhookDispatcher.status().failure()).contains("status 422");
         assertThat(dispatcherFixture.webhookDispatcher.progress().missedUpTo()).isEqualTo(ChangeId.NONE);
     }
 
