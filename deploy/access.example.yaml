@@ -20,7 +20,7 @@ certificates:                   # groups of certificates, by a pattern
 jwt:                            # callers with tokens of an external issuer
   - issuer: https://platform.example
     audience: coordinator
-    keys: platform.jwks
+    keys: platform.jwks         # or a URL
     name: "${claims.sub}"
     clock_skew: 30s
 
@@ -34,8 +34,8 @@ grants:
     instances: ["${name}"]
   - to: ["system:serviceaccount:*"]
     may: [check_in]
-    pools: ["${claims.pool}"]
-    instances: ["${claims.instance}"]
+    pools: ["${claims.kubernetes.io.namespace}"]
+    instances: ["${claims.kubernetes.io.pod.name}"]
   - to: ["orders-*"]
     may: [read]
     pools: [orders]

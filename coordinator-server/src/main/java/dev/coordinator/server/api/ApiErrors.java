@@ -20,6 +20,7 @@ import io.grpc.protobuf.StatusProto;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Errors of the API: each has a canonical code, a message for people, and details for programs. */
 final class ApiErrors {
@@ -99,15 +100,17 @@ final class ApiErrors {
     /** A retry is useless, except after too many failures. */
     static Status unauthenticated(AuthenticationFailure authenticationFailure) {
         String reason = authenticationFailure.reason().name();
-        return authenticationFailure.reason() == AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES
-                ? withRetryDelay(
-                        error(Code.RESOURCE_EXHAUSTED, authenticationFailure.message(), reason, Map.of()), RETRY_MILLIS)
-                : error(Code.UNAUTHENTICATED, authenticationFailure.message(), reason, Map.of())
-                        .build();
+        Code code = switch (authenticationFailure.reason()) {
+            case TOO_MANY_FAILURES -> Code.RESOURCE_EXHAUSTED;
+            case KEYS_UNAVAILABLE -> Code.UNAVAILABLE;
+            case NO_CREDENTIAL, BAD_CREDENTIAL, CREDENTIAL_EXPIRED -> Code.UNAUTHENTICATED;
+        };
+        Status.Builder error = error(code, authenticationFailure.message(), reason, Map.of());
+        return authenticationFailure.isTemporary() ? withRetryDelay(error, RETRY_MILLIS) : error.build();
     }
 
     /** The caller lacks a permission; the error names it. */
-    static Status permissionDenied(String principal, RequiredPermission required) {
+    static Status permissionDenied(String principal, RequiredPermission required, Optional<String> claimProblem) {
         Map<String, String> metadata = new HashMap<>();
         metadata.put("verb", required.permission().configName());
         metadata.put("principal", principal);
@@ -119,7 +122,10 @@ final class ApiErrors {
         if (required.scope() == RequiredPermission.Scope.INSTANCE) {
             metadata.put("instance", FieldViolations.truncated(required.instance()));
         }
-        return error(Code.PERMISSION_DENIED, principal + missingPermission(required), "NOT_PERMITTED", metadata)
+        String hint = claimProblem
+                .map(why -> "; a grant matches nothing, because " + why)
+                .orElse("");
+        return error(Code.PERMISSION_DENIED, principal + missingPermission(required) + hint, "NOT_PERMITTED", metadata)
                 .build();
     }
 

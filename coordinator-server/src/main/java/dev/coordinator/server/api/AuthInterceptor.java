@@ -274,9 +274,9 @@ final class AuthInterceptor {
         return new Validated.Invalid<>(ApiErrors.unauthenticated(failure));
     }
 
-    /** Skips the entry if the caller has failed too often: a flood of entries is useless. */
+    /** Skips the entry if the credential was not checked: a flood of entries is useless. */
     private void auditUnauthenticated(Caller caller, String call, AuthenticationFailure authenticationFailure) {
-        if (authenticationFailure.reason() != AuthenticationFailure.CredentialProblem.TOO_MANY_FAILURES) {
+        if (!authenticationFailure.isTemporary()) {
             audit.record(new Audit.AuditEntry(
                     Audit.AuditKind.UNAUTHENTICATED,
                     caller.principal(),
@@ -314,7 +314,7 @@ final class AuthInterceptor {
             auditUnauthenticated(caller, call, ended.get());
             return Optional.of(ApiErrors.unauthenticated(ended.get()));
         }
-        Status why = ApiErrors.permissionDenied(caller.principal(), required);
+        Status why = ApiErrors.permissionDenied(caller.principal(), required, caller.claimProblem(required));
         if (access.orElseThrow().recordDenial(caller.principal(), required.permission())) {
             audit.record(auditEntry(
                     Audit.AuditKind.DENIED, caller, call, required, "", "PERMISSION_DENIED", why.getMessage()));

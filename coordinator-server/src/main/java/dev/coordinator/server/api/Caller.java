@@ -74,6 +74,11 @@ final class Caller {
         return authentication.isEmpty() || authentication.get().isPermitted(required);
     }
 
+    /** Explains a denial, if a claim of the caller is its likely cause. */
+    Optional<String> claimProblem(RequiredPermission required) {
+        return authentication.flatMap(known -> known.claimProblem(required.permission()));
+    }
+
     boolean mayRead(String pool) {
         return authentication.isEmpty()
                 || authentication.get().isPermitted(RequiredPermission.ofPool(Permission.READ, pool));

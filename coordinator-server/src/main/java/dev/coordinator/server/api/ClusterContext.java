@@ -7,6 +7,7 @@ import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
+import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,13 +22,15 @@ import java.util.function.Supplier;
  * @param changeProgress of the node that is joining or leaving
  * @param self status of this node
  * @param peerStatusTracker replication lag of the other nodes
+ * @param webhooks deliveries by this node
  */
 public record ClusterContext(
         RosterHolder rosterHolder,
         ClusterMembershipService clusterMembershipService,
         Supplier<Optional<ChangeProgress>> changeProgress,
         LocalNode self,
-        PeerStatusTracker peerStatusTracker) {
+        PeerStatusTracker peerStatusTracker,
+        Supplier<List<WebhookStatus>> webhooks) {
 
     /** This node, as the API sees it. Safe for use by any thread; never blocks. */
     public interface LocalNode {

@@ -6,6 +6,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.text.NodeFindings;
+import dev.coordinator.server.api.text.OutboundFindings;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -167,7 +168,10 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                     .ifPresent(response::addFindings);
         }
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
-        return response.addAllFindings(NodeFindings.of(response)).build();
+        return response.addAllFindings(NodeFindings.of(response))
+                .addAllFindings(OutboundFindings.of(
+                        response.getNodeId(), nodes.webhooks().get(), security.access()))
+                .build();
     }
 
     private static AccessRules access(ReloadedFiles.ReloadStatus status) {

@@ -32,7 +32,10 @@ public final class AccessControl {
     private final AccessMeter meter;
     private final RateLimiter failureLimiter;
     private final RateLimiter denialLimiter;
-    private final ReloadedFiles<AccessPolicy> policy;
+    private final SignatureRateLimiter signatureLimiter;
+    private final ReloadedFiles<AccessRules> rules;
+    private final RemoteKeySets remoteKeySets;
+    private volatile AccessPolicy policy;
 
     private AccessControl(Path file, InstantSource clock, LongSupplier nanos, AccessMeter meter)
             throws ConfigurationException {
@@ -41,15 +44,17 @@ public final class AccessControl {
         this.meter = meter;
         this.failureLimiter = RateLimiter.ofFailures(nanos);
         this.denialLimiter = RateLimiter.ofFailures(nanos);
-        SignatureRateLimiter signatureLimiter = new SignatureRateLimiter(nanos);
-        this.policy = new ReloadedFiles<>(
-                files -> new AccessPolicy(AccessRulesParser.read(file, files, clock), signatureLimiter), clock);
+        this.signatureLimiter = new SignatureRateLimiter(nanos);
+        this.rules = new ReloadedFiles<>(files -> AccessRulesParser.read(file, files, clock), clock);
+        this.remoteKeySets = new RemoteKeySets(nanos, this::renewPolicy);
+        this.policy = new AccessPolicy(
+                rules.value(), remoteKeySets.retain(rules.value().issuers().values()), signatureLimiter);
         meter.fileChecked(true);
         logLoaded();
     }
 
     /**
-     * Reads the rules.
+     * Reads the rules. Fetches no keys before {@link #tick} or the first token.
      *
      * @param nanos a monotonic clock
      * @throws ConfigurationException if the file is invalid; the message lists every problem with its line
@@ -61,13 +66,19 @@ public final class AccessControl {
 
     /** The access file and the files that it names. Only for the thread that calls {@link #tick}. */
     public List<Path> files() {
-        return policy.paths();
+        return rules.paths();
     }
 
-    /** Checks the files for changes. Call it about once a second, on a thread that may wait for a disk. */
+    /**
+     * Checks the files for changes, and starts the fetches of keys that are due. Call it about once a second, on a
+     * thread that may wait for a disk.
+     */
     public void tick() {
-        switch (policy.tick()) {
-            case RELOADED -> logLoaded();
+        switch (rules.tick()) {
+            case RELOADED -> {
+                renewPolicy();
+                logLoaded();
+            }
             case REJECTED ->
                 LOG.error(
                         "event=access-not-reloaded file={} why=\"{}\" then=\"the previous rules stay in force\"",
@@ -77,11 +88,19 @@ public final class AccessControl {
             case UNCHANGED -> {}
         }
         meter.fileChecked(status().failure().isEmpty());
+        remoteKeySets.tick();
+    }
+
+    /** Replaces the policy with its cache, so that every credential is judged again. */
+    private synchronized void renewPolicy() {
+        AccessRules now = rules.value();
+        policy = new AccessPolicy(now, remoteKeySets.retain(now.issuers().values()), signatureLimiter);
     }
 
     private void logLoaded() {
-        LOG.info("event=access-loaded file={} fingerprint={}", file, policy.fingerprint());
-        List<String> unknown = policy.value().unknownRevoked();
+        LOG.info("event=access-loaded file={} fingerprint={}", file, rules.fingerprint());
+        deadGrants().forEach(why -> LOG.warn("event=grant-never-matches file={} why=\"{}\"", file, why));
+        List<String> unknown = rules.value().unknownRevoked();
         if (!unknown.isEmpty()) {
             LOG.warn(
                     "event=revoked-unknown file={} count={} names={} why=\"no principal in the file has such a name;"
@@ -94,17 +113,27 @@ public final class AccessControl {
 
     /** Returns which rules are in force. Never blocks. */
     public ReloadedFiles.ReloadStatus status() {
-        return policy.status();
+        return rules.status();
+    }
+
+    /** Describes the grants whose claims can never match. */
+    public List<String> deadGrants() {
+        return rules.value().deadGrants().stream().limit(MAX_NAMES_SHOWN).toList();
+    }
+
+    /** Describes the key sets that can't be fetched. Never blocks. */
+    public List<String> keySetFailures() {
+        return remoteKeySets.failures();
     }
 
     /** Whether anonymous callers may use it. */
     public boolean isPublic(PublicResource resource) {
-        return policy.value().isPublic(resource);
+        return policy.isPublic(resource);
     }
 
     /** Authenticates a caller. Never blocks, but may have to verify a signature, which costs CPU time. */
     public AuthenticationResult authenticate(CallerCredentials credentials) {
-        CredentialStatus status = policy.value().evaluate(credentials, false);
+        CredentialStatus status = policy.evaluate(credentials, false);
         boolean isExpired = nowMillis() >= status.expiresAtMillis();
         Optional<AuthenticationFailure> authenticationFailure =
                 isExpired ? Optional.of(AuthenticationFailure.expired()) : status.failure();
@@ -112,7 +141,7 @@ public final class AccessControl {
             return new AuthenticationResult.Authenticated(new Authentication(this, credentials, status));
         }
         return rejected(
-                failureLimiter.tryAcquire(credentials.source())
+                authenticationFailure.get().isTemporary() || failureLimiter.tryAcquire(credentials.source())
                         ? authenticationFailure.get()
                         : AuthenticationFailure.tooManyFailures());
     }
@@ -133,7 +162,7 @@ public final class AccessControl {
     }
 
     AccessPolicy policy() {
-        return policy.value();
+        return policy;
     }
 
     long nowMillis() {

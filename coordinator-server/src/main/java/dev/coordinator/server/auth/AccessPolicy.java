@@ -7,6 +7,9 @@ import dev.coordinator.server.auth.AccessRules.TokenEntry;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
+import dev.coordinator.server.auth.KeySetSource.KeyFile;
+import dev.coordinator.server.auth.KeySetSource.KeyUrl;
+import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.config.Glob;
 import java.text.ParseException;
 import java.util.ArrayList;
@@ -20,27 +23,43 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * One version of the access rules, prepared for evaluation. Caches a bounded number of results; the next version starts
+ * One version of the access rules and of the issuers' keys, prepared for evaluation. Caches a bounded number of results; the next version starts
  * with an empty cache. Safe for use by any thread.
  */
 final class AccessPolicy {
 
     private static final int MAX_CACHED = 10_000;
-    private static final int MAX_TOKEN_CHARACTERS = 8 * 1024;
+    private static final int MAX_TOKEN_CHARACTERS = 15 * 1024;
     private static final String SCHEME = "bearer ";
     private static final AuthenticationFailure NO_CREDENTIALS = new AuthenticationFailure(
             AuthenticationFailure.CredentialProblem.NO_CREDENTIAL,
             "authentication is required: send a token, as Authorization: Bearer, or a client certificate");
 
+    private static final AuthenticationFailure NOT_SIGNED =
+            AuthenticationFailure.badCredential("the token is not signed by a key of its issuer");
+
     private final AccessRules accessRules;
+    private final Set<String> claimVariables;
+    private final Map<KeyUrl, RemoteKeySet> remoteKeySets;
+    private final Map<TokenHash, Boolean> badSignatures = new ConcurrentHashMap<>();
     private final SignatureRateLimiter signatureLimiter;
     private final Map<Long, List<TokenEntry>> tokens = new HashMap<>();
     private final Map<TokenHash, CredentialStatus> statusByToken = new ConcurrentHashMap<>();
     private final Map<List<String>, CredentialStatus> statusByCertificate = new ConcurrentHashMap<>();
     private final Map<String, GrantedPermissions> permissionsByName = new ConcurrentHashMap<>();
 
-    /** @param signatureRateLimiter shared by all versions */
-    AccessPolicy(AccessRules accessRules, SignatureRateLimiter signatureRateLimiter) {
+    /**
+     * Prepares the rules.
+     *
+     * @param remoteKeySets of the issuers that have a URL; after a change of their keys, a new version is needed
+     * @param signatureRateLimiter shared by all versions
+     */
+    AccessPolicy(
+            AccessRules accessRules,
+            Map<KeyUrl, RemoteKeySet> remoteKeySets,
+            SignatureRateLimiter signatureRateLimiter) {
+        this.claimVariables = accessRules.claimVariables();
+        this.remoteKeySets = remoteKeySets;
         this.accessRules = accessRules;
         this.signatureLimiter = signatureRateLimiter;
         accessRules
@@ -49,9 +68,13 @@ final class AccessPolicy {
                         .add(token));
     }
 
-    /** Returns revoked names that match no principal, which may be typing errors. */
-    List<String> unknownRevoked() {
-        return accessRules.unknownRevoked();
+    /** Explains why grants of this permission to the principal match nothing; empty: its claims are not the cause. */
+    Optional<String> claimProblem(Principal principal, Permission permission) {
+        return accessRules.grants().stream()
+                .filter(grant -> grant.permissions().contains(permission)
+                        && Glob.anyMatches(grant.principals(), principal.name()))
+                .flatMap(grant -> grant.claimProblems(principal))
+                .findFirst();
     }
 
     boolean isPublic(PublicResource resource) {
@@ -93,6 +116,12 @@ final class AccessPolicy {
     }
 
     private CredentialStatus fromAuthorizationHeader(String header, String source, boolean wasValid) {
+        if (header.length() > MAX_TOKEN_CHARACTERS) {
+            return CredentialStatus.invalid(
+                    this,
+                    AuthenticationFailure.badCredential("the Authorization header must have at most "
+                            + MAX_TOKEN_CHARACTERS + " characters, not " + header.length()));
+        }
         Optional<String> token = token(header);
         if (token.isEmpty()) {
             return CredentialStatus.invalid(
@@ -109,7 +138,7 @@ final class AccessPolicy {
     }
 
     private static Optional<String> token(String header) {
-        if (header.length() > MAX_TOKEN_CHARACTERS || !header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+        if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return Optional.empty();
         }
         String token = header.substring(SCHEME.length()).strip();
@@ -137,23 +166,53 @@ final class AccessPolicy {
                 return CredentialStatus.invalid(
                         this, AuthenticationFailure.badCredential("the token's issuer is unknown"));
             }
-            if (!wasValid && !signatureLimiter.isAllowed(source, hash)) {
-                return CredentialStatus.invalid(this, AuthenticationFailure.tooManyFailures());
+            // The claims come first: rejecting an expired token then costs its address no signature check.
+            TokenIssuer.TokenClaims verified = issuer.checkClaims(parsed.get(), claimVariables);
+            Optional<AuthenticationFailure> unsigned = checkSignature(issuer, parsed.get(), hash, source, wasValid);
+            if (unsigned.isPresent()) {
+                return CredentialStatus.invalid(this, unsigned.get());
             }
-            TokenIssuer.VerifiedToken verified = issuer.verify(parsed.get());
-            signatureLimiter.recordValid(hash);
             if (accessRules.listedPrincipals().contains(verified.principal().name())) {
                 return CredentialStatus.invalid(
                         this, nameIsListed(verified.principal().name()));
             }
             return cache(statusByToken, hash, accept(verified.principal(), "jwt", verified.expiresAtMillis()));
         } catch (TokenIssuer.BadTokenException e) {
-            signatureLimiter.recordInvalid(source);
             return CredentialStatus.invalid(this, e.failure());
         } catch (ParseException e) {
             return CredentialStatus.invalid(
                     this, AuthenticationFailure.badCredential("the token's claims can't be read"));
         }
+    }
+
+    /** Returns why the signature is not accepted. A wrong signature counts against its source once, not at each retry. */
+    private Optional<AuthenticationFailure> checkSignature(
+            TokenIssuer issuer, SignedJWT token, TokenHash hash, String source, boolean wasValid) {
+        Optional<RemoteKeySet> remote = issuer.keySource() instanceof KeyUrl url
+                ? Optional.ofNullable(remoteKeySets.get(url))
+                : Optional.empty();
+        Optional<IssuerKeys> keys = issuer.keySource() instanceof KeyFile file
+                ? Optional.of(file.keys())
+                : remote.flatMap(RemoteKeySet::keys);
+        boolean hasKey = keys.isPresent() && keys.get().hasKeyFor(token);
+        if (hasKey && !badSignatures.containsKey(hash)) {
+            if (!wasValid && !signatureLimiter.isAllowed(source, hash)) {
+                return Optional.of(AuthenticationFailure.tooManyFailures());
+            }
+            if (keys.orElseThrow().verifySignature(token)) {
+                signatureLimiter.recordValid(hash);
+                return Optional.empty();
+            }
+            signatureLimiter.recordInvalid(source);
+            cache(badSignatures, hash, true);
+        }
+        if (remote.isEmpty()) {
+            return Optional.of(NOT_SIGNED);
+        }
+        boolean isAbsent =
+                remote.get().requestKey(String.valueOf(token.getHeader().getKeyID()));
+        boolean wasRemoved = wasValid && keys.isPresent();
+        return Optional.of(hasKey || isAbsent || wasRemoved ? NOT_SIGNED : AuthenticationFailure.keysUnavailable());
     }
 
     /** An issuer of tokens or certificates must not be able to impersonate the principals that the file lists. */

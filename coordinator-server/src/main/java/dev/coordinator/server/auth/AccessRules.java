@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Content of an access file.
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
  * @param anonymousPrincipal principal of callers without credentials; empty: they are rejected
  * @param revoked principals that are rejected whatever credential they send
  * @param unknownRevoked names and patterns among these that match no principal of the file
+ * @param deadGrants descriptions of the grants whose claims can never match
  */
 record AccessRules(
         Set<String> listedPrincipals,
@@ -41,7 +43,8 @@ record AccessRules(
         Set<PublicResource> publicResources,
         List<Glob> revoked,
         List<String> unknownRevoked,
-        List<Grant> grants) {
+        List<Grant> grants,
+        List<String> deadGrants) {
 
     AccessRules {
         listedPrincipals = Set.copyOf(listedPrincipals);
@@ -53,6 +56,12 @@ record AccessRules(
         revoked = List.copyOf(revoked);
         unknownRevoked = List.copyOf(unknownRevoked);
         grants = List.copyOf(grants);
+        deadGrants = List.copyOf(deadGrants);
+    }
+
+    /** Returns the variables of claims that the grants use. */
+    Set<String> claimVariables() {
+        return grants.stream().flatMap(Grant::claimVariables).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -120,6 +129,28 @@ record AccessRules(
                     : Optional.empty();
         }
 
+        Stream<String> claimVariables() {
+            return templates()
+                    .flatMap(template -> template.variables().stream())
+                    .filter(variable -> variable.startsWith(Principal.CLAIMS));
+        }
+
+        /** Explains why patterns of this grant match nothing for the principal, whatever it requests. */
+        Stream<String> claimProblems(Principal principal) {
+            Stream<String> missing = claimVariables()
+                    .filter(variable -> principal.variableValues(variable).isEmpty())
+                    .map(variable -> "the caller has no claim " + variable.substring(Principal.CLAIMS.length())
+                            + " with a text of 1 to 256 characters, a whole number, or a list of them");
+            Stream<String> tooMany = templates()
+                    .filter(template -> template.hasTooManyPatterns(principal::variableValues))
+                    .map(template -> "the caller's claims yield more than " + NameTemplate.MAX_PATTERNS + " names");
+            return Stream.concat(missing, tooMany);
+        }
+
+        private Stream<NameTemplate> templates() {
+            return Stream.concat(pools.stream(), instances.stream());
+        }
+
         private static Set<Permission> withImplied(Set<Permission> may) {
             return Arrays.stream(Permission.values())
                     .filter(wanted -> may.stream().anyMatch(permission -> permission.implies(wanted)))
@@ -128,7 +159,7 @@ record AccessRules(
 
         private static List<Glob> globs(List<NameTemplate> nameTemplates, Principal principal) {
             return nameTemplates.stream()
-                    .flatMap(template -> template.toGlob(principal::variableValue).stream())
+                    .flatMap(template -> template.toGlobs(principal::variableValues).stream())
                     .toList();
         }
     }

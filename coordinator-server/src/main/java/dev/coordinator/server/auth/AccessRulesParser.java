@@ -1,20 +1,23 @@
 package dev.coordinator.server.auth;
 
 import dev.coordinator.common.io.BoundedTextFile;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.CertificateRule;
 import dev.coordinator.server.auth.AccessRules.Grant;
 import dev.coordinator.server.auth.AccessRules.TokenEntry;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
+import dev.coordinator.server.auth.KeySetSource.KeyFile;
+import dev.coordinator.server.auth.KeySetSource.KeyUrl;
 import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
-import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlParser;
 import dev.coordinator.server.config.YamlParser.YamlNode;
+import dev.coordinator.server.outbound.TrustedAuthorities;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parser of access files. Reports each mistake as a problem with its line; a file with a problem yields no rules. */
 final class AccessRulesParser {
@@ -41,11 +45,17 @@ final class AccessRulesParser {
     private static final int MAX_RULES = 1_000;
     private static final int MAX_ISSUERS = 16;
     private static final Duration DEFAULT_SKEW = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_REFRESH = Duration.ofMinutes(5);
+    private static final List<String> ISSUER_KEYS =
+            List.of("issuer", "audience", "keys", "name", "clock_skew", "ca_file", "token_file", "refresh");
 
     /** Texts that YAML and its tools write for "no principal", and for the opposite. */
     private static final Pattern NO = Pattern.compile("(?i)false|no|off|none|null|~");
 
     private static final Pattern NO_PRINCIPAL = Pattern.compile("(?i)" + NO.pattern() + "|disabled?|deny|denied|never");
+
+    /** Claims that are times, and paths with an empty level. */
+    private static final Pattern NO_CLAIM_TEXT = Pattern.compile("claims\\.(exp|nbf|iat)|.*\\.\\..*|.*\\.");
 
     private static final Pattern YES = Pattern.compile("(?i)true|yes|on");
 
@@ -59,10 +69,16 @@ final class AccessRulesParser {
     /** Patterns for names that certificates and signed tokens can yield. */
     private final List<NameTemplate> derivedNames = new ArrayList<>();
 
+    /** Patterns for the names of callers with signed tokens. */
+    private final List<NameTemplate> tokenNames = new ArrayList<>();
+
     /** Entries of {@code revoked} that match no principal. */
     private final List<String> unknownRevoked = new ArrayList<>();
 
     private final InstantSource clock;
+
+    /** The access file; relative paths begin in its folder. */
+    private Path file = Path.of("");
 
     /** @param keyFiles reads a key file; throws IllegalArgumentException that says what the file must be */
     AccessRulesParser(ConfigErrors errors, Function<Path, String> keyFiles, InstantSource clock) {
@@ -78,9 +94,9 @@ final class AccessRulesParser {
      */
     static AccessRules read(Path path, FileReader files, InstantSource clock) throws ConfigurationException {
         ConfigErrors errors = new ConfigErrors(path.toString());
-        Optional<AccessRules> accessRules = YamlParser.read(path, files, errors)
-                .flatMap(root ->
-                        new AccessRulesParser(errors, file -> readKeyFile(path, file, files), clock).parse(root));
+        AccessRulesParser parser = new AccessRulesParser(errors, file -> readKeyFile(path, file, files), clock);
+        parser.file = path;
+        Optional<AccessRules> accessRules = YamlParser.read(path, files, errors).flatMap(parser::parse);
         errors.throwIfAny();
         return accessRules.orElseThrow(
                 () -> new ConfigurationException(path, "contains no rules, so every request would be denied"));
@@ -120,11 +136,15 @@ final class AccessRulesParser {
         top.sections("certificates", MAX_RULES, List.of("match", "name"))
                 .forEach(each -> certificateRule(each).ifPresent(rules::add));
         Map<String, TokenIssuer> issuers = new HashMap<>();
-        top.sections("jwt", MAX_ISSUERS, List.of("issuer", "audience", "keys", "name", "clock_skew"))
-                .forEach(each -> issuer(each, issuers));
-        List<Grant> grants = top.sections("grants", MAX_RULES, List.of("to", "may", "pools", "instances")).stream()
-                .map(AccessRulesParser::grant)
-                .toList();
+        top.sections("jwt", MAX_ISSUERS, ISSUER_KEYS).forEach(each -> issuer(each, issuers));
+        List<Grant> grants = new ArrayList<>();
+        List<String> deadGrants = new ArrayList<>();
+        for (SectionReader section : top.sections("grants", MAX_RULES, List.of("to", "may", "pools", "instances"))) {
+            List<String> to = section.nonEmptyList("to", MAX_NAMES, AccessRulesParser::granteePattern);
+            Grant grant = grant(section, to);
+            whyDead(grant, to).ifPresent(why -> deadGrants.add("grants[" + grants.size() + "] " + why));
+            grants.add(grant);
+        }
         return new AccessRules(
                 listed,
                 tokens,
@@ -136,7 +156,25 @@ final class AccessRulesParser {
                 publicResources(top),
                 top.list("revoked", MAX_RULES, this::revoked),
                 unknownRevoked,
-                grants);
+                grants,
+                deadGrants);
+    }
+
+    /** Explains why a claim of the grant can never match. Such a grant permits nothing, so it is no error. */
+    private Optional<String> whyDead(Grant grant, List<String> to) {
+        boolean reachesTokens = to.stream()
+                .filter(pattern -> !listed.contains(pattern))
+                .anyMatch(pattern -> tokenNames.stream().anyMatch(name -> name.canMatch(pattern)));
+        if (reachesTokens) {
+            return grant.claimVariables()
+                    .filter(variable -> NO_CLAIM_TEXT.matcher(variable).matches())
+                    .findFirst()
+                    .map(variable -> "uses ${" + variable + "}, which never matches: no such claim has a text");
+        }
+        return grant.claimVariables()
+                .findFirst()
+                .map(variable -> "uses ${" + variable + "}, which never matches: only signed tokens have claims, and "
+                        + (tokenNames.isEmpty() ? "jwt lists no issuer" : "no issuer's callers match its `to`"));
     }
 
     /** {@code anonymous: false} means that there is no such principal. */
@@ -211,10 +249,11 @@ final class AccessRulesParser {
     private void issuer(SectionReader section, Map<String, TokenIssuer> issuers) {
         Optional<String> issuer = section.required("issuer", AccessRulesParser::text);
         Optional<String> audience = section.required("audience", AccessRulesParser::text);
-        Optional<IssuerKeys> keys = section.required("keys", this::keys);
+        Optional<KeySetSource> keys = keySource(section, issuer.orElse("-"));
         NameTemplate name = section.optional("name", AccessRulesParser::nameByClaims)
                 .orElseGet(() -> NameTemplate.parse("${" + Principal.CLAIMS + "sub}"));
         derivedNames.add(name);
+        tokenNames.add(name);
         Duration skew =
                 section.optional("clock_skew", AccessRulesParser::parseSkew).orElse(DEFAULT_SKEW);
         if (issuer.isPresent() && audience.isPresent() && keys.isPresent()) {
@@ -225,14 +264,38 @@ final class AccessRulesParser {
         }
     }
 
-    private IssuerKeys keys(String file) {
-        return IssuerKeys.parse(keyFiles.apply(PathText.parse(file)
-                .orElseThrow(() -> new IllegalArgumentException("must be a file"
-                        + PathText.mistake(file).map(why -> " (" + why + ")").orElse("")))));
+    private Optional<KeySetSource> keySource(SectionReader section, String issuer) {
+        Optional<String> authorities = section.optional("ca_file", this::authorities);
+        Optional<Path> tokenFile =
+                section.optional("token_file", text -> file.toAbsolutePath().resolveSibling(path(text)));
+        Duration refresh =
+                section.optional("refresh", AccessRulesParser::parseRefresh).orElse(DEFAULT_REFRESH);
+        Optional<KeySetSource> source = section.required(
+                "keys",
+                text -> KeyUrl.isUrl(text)
+                        ? new KeyUrl(issuer, KeyUrl.parseUrl(text), authorities, tokenFile, refresh)
+                        : new KeyFile(IssuerKeys.parse(keyFiles.apply(path(text)))));
+        if (source.filter(KeyFile.class::isInstance).isPresent()) {
+            Stream.of("ca_file", "token_file", "refresh")
+                    .filter(section::hasKey)
+                    .forEach(key -> section.addProblem(key, "is allowed only if keys is a URL"));
+        }
+        return source;
     }
 
-    private static Grant grant(SectionReader section) {
-        List<Glob> to = section.nonEmptyList("to", MAX_NAMES, AccessRulesParser::granteePattern);
+    private String authorities(String text) {
+        String pem = keyFiles.apply(path(text));
+        TrustedAuthorities.parse(pem);
+        return pem;
+    }
+
+    private static Path path(String text) {
+        return PathText.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("must be a file"
+                        + PathText.mistake(text).map(why -> " (" + why + ")").orElse("")));
+    }
+
+    private static Grant grant(SectionReader section, List<String> to) {
         Set<Permission> may =
                 Set.copyOf(section.nonEmptyList("may", Permission.values().length, AccessRulesParser::permission));
         List<NameTemplate> pools = section.nonEmptyList("pools", MAX_NAMES, AccessRulesParser::poolOrInstancePattern);
@@ -247,7 +310,7 @@ final class AccessRulesParser {
         List<NameTemplate> instances = checksIn && section.hasKey("instances")
                 ? section.nonEmptyList("instances", MAX_NAMES, AccessRulesParser::poolOrInstancePattern)
                 : List.of();
-        return new Grant(to, may, pools, instances);
+        return new Grant(to.stream().map(AccessRulesParser::namePattern).toList(), may, pools, instances);
     }
 
     private static String name(String text) {
@@ -285,9 +348,10 @@ final class AccessRulesParser {
         return text;
     }
 
-    private static Glob granteePattern(String text) {
+    private static String granteePattern(String text) {
         requireNotBoolean(text);
-        return namePattern(text);
+        namePattern(text);
+        return text;
     }
 
     private static Glob namePattern(String text) {
@@ -345,6 +409,12 @@ final class AccessRulesParser {
         return DurationText.parse(text)
                 .filter(skew -> skew.compareTo(TokenIssuer.MAX_SKEW) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException("must be a duration from 0s to 5m"));
+    }
+
+    private static Duration parseRefresh(String text) {
+        return DurationText.parse(text)
+                .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(1)) <= 0)
+                .orElseThrow(() -> new IllegalArgumentException("must be a duration from 1s to 24h"));
     }
 
     private static Permission permission(String text) {

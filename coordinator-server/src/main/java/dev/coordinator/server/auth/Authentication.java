@@ -38,6 +38,12 @@ public final class Authentication {
         return now.failure().isEmpty() && now.grantedPermissions().allows(required);
     }
 
+    /** Explains why the caller's grants of this permission match nothing; empty: its claims are not the cause. */
+    public Optional<String> claimProblem(Permission permission) {
+        CredentialStatus now = currentStatus();
+        return now.accessPolicy().claimProblem(now.principal(), permission);
+    }
+
     /** Returns why the credential is no longer valid; empty: it is valid. */
     public Optional<AuthenticationFailure> failure() {
         return currentStatus().failure();
@@ -114,7 +120,9 @@ public final class Authentication {
             /** The credential was valid earlier. */
             CREDENTIAL_EXPIRED,
             /** Too many callers from the same address have failed lately; the credential was not checked. */
-            TOO_MANY_FAILURES
+            TOO_MANY_FAILURES,
+            /** The node has not fetched the key of the token yet; the credential was not checked. */
+            KEYS_UNAVAILABLE
         }
 
         static AuthenticationFailure badCredential(String message) {
@@ -125,6 +133,17 @@ public final class Authentication {
             return new AuthenticationFailure(
                     CredentialProblem.TOO_MANY_FAILURES,
                     "too many failed authentications from this address; retry in a second");
+        }
+
+        static AuthenticationFailure keysUnavailable() {
+            return new AuthenticationFailure(
+                    CredentialProblem.KEYS_UNAVAILABLE,
+                    "this node is still trying to fetch the token's key from its issuer; retry in a second");
+        }
+
+        /** Whether the credential was not checked, so that the same one may succeed later. */
+        public boolean isTemporary() {
+            return reason == CredentialProblem.TOO_MANY_FAILURES || reason == CredentialProblem.KEYS_UNAVAILABLE;
         }
 
         static AuthenticationFailure expired() {

@@ -1,5 +1,7 @@
 package dev.coordinator.server.auth;
 
+import com.google.common.collect.Lists;
+import com.google.common.math.LongMath;
 import dev.coordinator.server.config.Glob;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +16,13 @@ import java.util.regex.Pattern;
  */
 final class NameTemplate {
 
+    /** Limit of the patterns that the lists of one token may yield for one template. */
+    static final int MAX_PATTERNS = 256;
+
     private static final int MAX_CHARACTERS = 256;
     private static final int MAX_STARS = 4;
     private static final Pattern PIECE =
-            Pattern.compile("\\$\\{(?<variable>[A-Za-z0-9._-]{1,64})}|(?<star>\\*)|(?<text>[!-~&&[^*$\"\\\\{}]]+)");
+            Pattern.compile("\\$\\{(?<variable>[A-Za-z0-9._:/@-]{1,128})}|(?<star>\\*)|(?<text>[!-~&&[^*$\"\\\\{}]]+)");
 
     private sealed interface Piece {
         record Text(String text) implements Piece {}
@@ -76,6 +81,28 @@ final class NameTemplate {
                 .toList();
     }
 
+    /**
+     * Returns a pattern for each combination of the variables' values; none if there are too many. A variable that
+     * occurs twice has the same value in both places.
+     */
+    List<Glob> toGlobs(Function<String, List<String>> values) {
+        if (hasTooManyPatterns(values)) {
+            return List.of();
+        }
+        List<String> names = variables().stream().distinct().toList();
+        return Lists.cartesianProduct(names.stream().map(values).toList()).stream()
+                .flatMap(chosen -> toGlob(name -> Optional.of(chosen.get(names.indexOf(name)))).stream())
+                .toList();
+    }
+
+    boolean hasTooManyPatterns(Function<String, List<String>> values) {
+        return variables().stream()
+                        .distinct()
+                        .mapToLong(name -> values.apply(name).size())
+                        .reduce(1, LongMath::saturatedMultiply)
+                > MAX_PATTERNS;
+    }
+
     /** Returns a pattern; empty if a variable has no value or an empty one, so that the grant matches nothing. */
     Optional<Glob> toGlob(Function<String, Optional<String>> values) {
         List<String> parts = new ArrayList<>();
@@ -87,7 +114,12 @@ final class NameTemplate {
             } else if (piece instanceof Piece.Text text) {
                 part.append(text.text());
             } else if (piece instanceof Piece.Variable variable) {
-                Optional<String> value = values.apply(variable.name()).filter(found -> !found.isEmpty());
+                // No name begins with a slash, but the path of a group does.
+                boolean isFirst =
+                        parts.isEmpty() && part.isEmpty() && variable.name().startsWith(Principal.CLAIMS);
+                Optional<String> value = values.apply(variable.name())
+                        .map(found -> isFirst && found.startsWith("/") ? found.substring(1) : found)
+                        .filter(found -> !found.isEmpty());
                 if (value.isEmpty()) {
                     return Optional.empty();
                 }
@@ -127,6 +159,23 @@ final class NameTemplate {
                 .toGlob(variable -> Optional.empty())
                 .orElseThrow()
                 .matches(name);
+    }
+
+    /** Whether some values of the variables yield a name that the pattern matches. */
+    boolean canMatch(String pattern) {
+        int firstStar = pattern.indexOf('*');
+        if (firstStar < 0) {
+            return canProduce(pattern);
+        }
+        if (variables().isEmpty()) {
+            return Glob.parse(pattern).matches(resolve(none -> Optional.empty()).orElseThrow());
+        }
+        String begin = pieces.get(0) instanceof Piece.Text text ? text.text() : "";
+        String end = pieces.get(pieces.size() - 1) instanceof Piece.Text text ? text.text() : "";
+        String wantedBegin = pattern.substring(0, firstStar);
+        String wantedEnd = pattern.substring(pattern.lastIndexOf('*') + 1);
+        return (begin.startsWith(wantedBegin) || wantedBegin.startsWith(begin))
+                && (end.endsWith(wantedEnd) || wantedEnd.endsWith(end));
     }
 
     /** Returns a regular expression with a group for each star. */

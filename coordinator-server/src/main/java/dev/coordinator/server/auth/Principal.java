@@ -1,16 +1,16 @@
 package dev.coordinator.server.auth;
 
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
  * Principal: the name that grants and the audit log use for a caller.
  *
  * @param name without blanks, so that text that follows it on a log line can't be mistaken for a part of it
- * @param claims texts from a signed token, which patterns may refer to
+ * @param claims values of the claims of a signed token that the grants refer to, by their variables
  */
-record Principal(String name, Map<String, String> claims) {
+record Principal(String name, Map<String, List<String>> claims) {
 
     static final String NAME_FORMAT = "1 to 128 characters of [A-Za-z0-9._@:/+=|~-], not a single dash";
 
@@ -27,21 +27,12 @@ record Principal(String name, Map<String, String> claims) {
         return new Principal(name, Map.of());
     }
 
-    Principal withClaims(Map<String, String> others) {
-        return new Principal(name, others);
-    }
-
     static boolean isName(String text) {
         return NAME.matcher(text).matches();
     }
 
-    /** Returns the value of {@code ${name}} or {@code ${claims.x}}. */
-    Optional<String> variableValue(String variable) {
-        if (variable.equals("name")) {
-            return Optional.of(name);
-        }
-        return variable.startsWith(CLAIMS)
-                ? Optional.ofNullable(claims.get(variable.substring(CLAIMS.length())))
-                : Optional.empty();
+    /** Returns the values of {@code ${name}} or {@code ${claims.x}}. */
+    List<String> variableValues(String variable) {
+        return variable.equals("name") ? List.of(name) : claims.getOrDefault(variable, List.of());
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.auth;
 
+import com.google.common.collect.Maps;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -28,12 +29,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Trusted issuer of signed tokens (JWT). */
 final class TokenIssuer {
@@ -41,18 +42,20 @@ final class TokenIssuer {
     /** Largest allowed difference between clocks. */
     static final Duration MAX_SKEW = Duration.ofMinutes(5);
 
-    private static final int MAX_CLAIMS = 64;
-    private static final int MAX_CHARACTERS = 256;
-
-    private final IssuerKeys keys;
+    private final KeySetSource keySource;
     private final NameTemplate name;
     private final Duration skew;
     private final DefaultJWTClaimsVerifier<?> claims;
 
     /** @param name template for the principal's name, which refers to claims of the token */
     TokenIssuer(
-            String issuer, String audience, IssuerKeys keys, NameTemplate name, Duration skew, InstantSource clock) {
-        this.keys = keys;
+            String issuer,
+            String audience,
+            KeySetSource keySource,
+            NameTemplate name,
+            Duration skew,
+            InstantSource clock) {
+        this.keySource = keySource;
         this.name = name;
         this.skew = skew;
         this.claims =
@@ -66,8 +69,12 @@ final class TokenIssuer {
         claims.setMaxClockSkew((int) skew.toSeconds());
     }
 
-    /** Principal of a valid token, and when the token expires. */
-    record VerifiedToken(Principal principal, long expiresAtMillis) {}
+    KeySetSource keySource() {
+        return keySource;
+    }
+
+    /** Principal that a token claims, and when the token expires. */
+    record TokenClaims(Principal principal, long expiresAtMillis) {}
 
     /** Parses a token without verifying anything; empty: it is not a signed token. */
     static Optional<SignedJWT> parse(String token) {
@@ -84,20 +91,17 @@ final class TokenIssuer {
     }
 
     /**
-     * Verifies the signature, then the claims.
+     * Checks the claims, but not the signature.
      *
+     * @param variables of the claims that the principal keeps
      * @throws BadTokenException if the token is invalid; says why
      */
-    VerifiedToken verify(SignedJWT token) throws BadTokenException {
-        if (!keys.verifySignature(token)) {
-            throw new BadTokenException(
-                    AuthenticationFailure.badCredential("the token is not signed by a key of its issuer"));
-        }
+    TokenClaims checkClaims(SignedJWT token, Set<String> variables) throws BadTokenException {
         try {
             JWTClaimsSet claimsSet = token.getJWTClaimsSet();
             claims.verify(claimsSet, null);
-            Principal principal = principalOf(claimsSet);
-            return new VerifiedToken(
+            Principal principal = principalOf(claimsSet.getClaims(), variables);
+            return new TokenClaims(
                     principal, claimsSet.getExpirationTime().toInstant().toEpochMilli() + skew.toMillis());
         } catch (BadJWTException e) {
             boolean expired = "Expired JWT".equals(e.getMessage());
@@ -110,19 +114,17 @@ final class TokenIssuer {
         }
     }
 
-    private Principal principalOf(JWTClaimsSet claimsSet) throws BadTokenException {
-        Map<String, String> texts = new HashMap<>();
-        claimsSet.getClaims().forEach((claim, value) -> {
-            if (value instanceof String text && text.length() <= MAX_CHARACTERS && texts.size() < MAX_CLAIMS) {
-                texts.put(claim, text);
-            }
-        });
-        String principalName = name.resolve(Principal.named("-").withClaims(texts)::variableValue)
+    private Principal principalOf(Map<String, Object> all, Set<String> variables) throws BadTokenException {
+        Function<String, List<String>> values =
+                variable -> ClaimPath.values(all, variable.substring(Principal.CLAIMS.length()));
+        String principalName = name.resolve(variable -> Optional.of(values.apply(variable))
+                        .filter(found -> found.size() == 1)
+                        .map(found -> found.get(0)))
                 .filter(Principal::isName)
                 .orElseThrow(() -> new BadTokenException(
                         AuthenticationFailure.badCredential("the token's claims yield no principal name of "
                                 + Principal.NAME_FORMAT + "; see jwt.name in the access file")));
-        return new Principal(principalName, texts);
+        return new Principal(principalName, Maps.toMap(variables, values::apply));
     }
 
     /** Thrown when a token is invalid. */
@@ -250,6 +252,20 @@ final class TokenIssuer {
                 throw new IllegalArgumentException(
                         "has an RSA key of " + key.size() + " bits; at least " + MIN_RSA_BITS + " are required");
             }
+        }
+
+        int size() {
+            return keys.size();
+        }
+
+        /** Whether both have the same keys, in any order. */
+        boolean isSame(IssuerKeys other) {
+            return Set.copyOf(keys).equals(Set.copyOf(other.keys));
+        }
+
+        /** Whether a key fits the token's key id and algorithm. Needs no signature check. */
+        boolean hasKeyFor(SignedJWT token) {
+            return keys.stream().anyMatch(key -> matchesHeader(key, token.getHeader()));
         }
 
         /** Whether one of the keys has signed the token. */

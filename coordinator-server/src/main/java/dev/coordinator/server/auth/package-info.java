@@ -5,7 +5,8 @@
  * certificate, a local socket) into an {@link dev.coordinator.server.auth.Authentication}, which decides about each
  * request by the current {@code AccessPolicy}.
  *
- * <p><b>May import</b> {@code config}, for strict YAML files that are reloaded. Only this package uses the library for signed tokens.
+ * <p><b>May import</b> {@code config}, for strict YAML files that are reloaded, and {@code outbound}, for key
+ * sets. Only this package uses the library for signed tokens.
  *
  * <p><b>Guarantees</b>
  * <ul>

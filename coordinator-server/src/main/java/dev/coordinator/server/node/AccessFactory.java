@@ -34,8 +34,10 @@ final class AccessFactory {
     static ApiSecurity open(NodeConfiguration configuration, AccessMetrics metrics, Executor writer)
             throws IOException {
         AuditLog audit = AuditLog.open(configuration.log().auditFile(), writer, metrics::recordLostAuditLine);
-        return new ApiSecurity(
-                rules(configuration, metrics), audit, metrics::recordLimitReached, metrics::recordFailedHandshake);
+        Optional<AccessControl> access = rules(configuration, metrics);
+        // Starts to fetch the keys of issuers, so that they have arrived before the first caller.
+        access.ifPresent(AccessControl::tick);
+        return new ApiSecurity(access, audit, metrics::recordLimitReached, metrics::recordFailedHandshake);
     }
 
     /** Reads the access file, if there is one. Warns if there is none and other machines can reach the API. */

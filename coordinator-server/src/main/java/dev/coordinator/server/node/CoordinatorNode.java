@@ -33,6 +33,7 @@ import dev.coordinator.server.signing.KeyRing;
 import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
 import dev.coordinator.server.signing.TokenSigner;
+import dev.coordinator.server.webhook.Webhooks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -123,7 +124,8 @@ public final class CoordinatorNode implements AutoCloseable {
             Outbox outbox = new Outbox(System::nanoTime);
             PublicKeyHolder keys = new PublicKeyHolder();
             Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
-            WebhookFactory.open(configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads);
+            Webhooks webhooks =
+                    WebhookFactory.open(configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads);
             StartupChecks.requireFreeAddresses(configuration);
             RaftNode log = RaftNode.start(
                     ConfigurationMapper.raft(configuration, tls.raft()), rosterHolder, replica, nodeMetrics, failStop);
@@ -156,7 +158,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         clusterMembershipService,
                         membershipReconciler::progress,
                         self,
-                        peerStatusTracker);
+                        peerStatusTracker,
+                        webhooks::statuses);
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
@@ -197,7 +200,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         apiSecurity.access(),
                         reads,
                         () -> rosterHolder.current().members().values().stream()
-                                .map(node -> node.api().host())
+                                .map(node -> HostPort.withoutLastDot(node.api().host()))
                                 .toList(),
                         metrics::recordDnsQuery,
                         apiSecurity.limits());

@@ -65,7 +65,8 @@ final class TestNodes implements VoterConfiguration, LocalNode {
                 () -> changeProgress,
                 this,
                 new PeerStatusTracker(
-                        new NodeId("n1"), rosterHolder, this, () -> committed, System::nanoTime, checksum, why -> {}));
+                        new NodeId("n1"), rosterHolder, this, () -> committed, System::nanoTime, checksum, why -> {}),
+                List::of);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -56,8 +57,9 @@ public final class AccessFileTarget implements FuzzTarget {
     private static void ask(AccessRules accessRules) {
         CallerCredentials nothing =
                 new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, "10.0.0.1");
-        CredentialStatus credentialStatus =
-                new AccessPolicy(accessRules, new SignatureRateLimiter(System::nanoTime)).evaluate(nothing, true);
+        CredentialStatus credentialStatus = new AccessPolicy(
+                        accessRules, Map.of(), new SignatureRateLimiter(System::nanoTime))
+                .evaluate(nothing, true);
         require(
                 credentialStatus.failure().isEmpty()
                         || accessRules.anonymousPrincipal().isEmpty()

@@ -23,7 +23,7 @@ final class AccessNode {
 
     final List<String> reported = new ArrayList<>();
     final Path file;
-    Instant now = NOW;
+    volatile Instant now = NOW;
     private final AccessControl control;
 
     AccessNode(Path folder, String... lines) throws ConfigurationException {
@@ -66,7 +66,7 @@ final class AccessNode {
         control.tick();
     }
 
-    void advanceSeconds(long seconds) {
+    synchronized void advanceSeconds(long seconds) {
         now = now.plusSeconds(seconds);
     }
 

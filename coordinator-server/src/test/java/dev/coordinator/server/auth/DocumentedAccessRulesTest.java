@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,10 +46,9 @@ final class DocumentedAccessRulesTest {
     @Test
     void instancesMayCheckInForThemselvesOnly() {
         Authentication certified = known(node.showing(List.of("URI:spiffe://example.org/orders/7")));
-        Authentication stated = known(node.showing(
-                issuer.signed(TestTokenIssuer.about("system:serviceaccount:shop:web", AccessNode.NOW.plusSeconds(60))
-                        .claim("pool", "shop")
-                        .claim("instance", "web-1"))));
+        Authentication stated = known(node.showing(issuer.signed(
+                TestTokenIssuer.about("system:serviceaccount:shop:web", AccessNode.NOW.plusSeconds(60))
+                        .claim("kubernetes.io", Map.of("namespace", "shop", "pod", Map.of("name", "web-1"))))));
 
         assertThat(certified.name()).isEqualTo("orders-7");
         assertThat(certified.isPermitted(RequiredPermission.checkIn("orders", "orders-7")))

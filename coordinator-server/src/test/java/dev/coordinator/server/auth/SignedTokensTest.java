@@ -180,6 +180,29 @@ final class SignedTokensTest {
     }
 
     @Test
+    void staleTokensDontLockOutValidOnesAtTheirAddress() {
+        String oldKey = new TestTokenIssuer("k1").signed(TestTokenIssuer.about("x", NOW.plusSeconds(60)));
+        for (int i = 0; i < 2 * RateLimiter.MAX_FAILURES; i++) {
+            rejected(node.showing(issuer.signed(TestTokenIssuer.about("x" + i, NOW.minusSeconds(60)))));
+            rejected(node.showing(issuer.signed(
+                    TestTokenIssuer.about("x" + i, NOW.plusSeconds(60)).audience("other"))));
+            rejected(node.showing(oldKey));
+        }
+
+        assertThat(known(node.showing(issuer.signed(TestTokenIssuer.about("y", NOW.plusSeconds(60)))))
+                        .name())
+                .isEqualTo("y");
+    }
+
+    @Test
+    void longTokenIsAcceptedUpToALimitThatTheErrorNames() {
+        known(node.showing(
+                issuer.signed(TestTokenIssuer.about("x", NOW.plusSeconds(60)).claim("a", "a".repeat(9_000)))));
+
+        assertRejected("a".repeat(15_400), "at most 15360 characters, not 15407");
+    }
+
+    @Test
     void callersWithoutASignedTokenDontUseUpSignatureChecks() {
         for (int i = 0; i < 2 * RateLimiter.MAX_FAILURES; i++) {
             rejected(node.withoutCredentials(false));

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Fuzz target for the {@code Authorization} header. No change to an invalid token may make it valid. */
@@ -48,8 +49,9 @@ public final class TokensTarget implements FuzzTarget {
         String header = new String(input, StandardCharsets.ISO_8859_1);
         CallerCredentials shown =
                 new CallerCredentials(Optional.of(header), PresentedCertificate.NONE, false, "10.0.0.1");
-        CredentialStatus credentialStatus =
-                new AccessPolicy(accessRules, new SignatureRateLimiter(System::nanoTime)).evaluate(shown, true);
+        CredentialStatus credentialStatus = new AccessPolicy(
+                        accessRules, Map.of(), new SignatureRateLimiter(System::nanoTime))
+                .evaluate(shown, true);
         if (credentialStatus.failure().isPresent()) {
             String why = credentialStatus.failure().get().message();
             require(header.length() < 24 || !why.contains(header.substring(8)), "a rejection reveals the token");

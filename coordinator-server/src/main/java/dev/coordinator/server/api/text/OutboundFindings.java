@@ -1,0 +1,54 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.Severity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Findings about the services that a node works with: receivers of webhooks, and issuers of tokens. */
+public final class OutboundFindings {
+
+    /** A receiver that fails for a shorter time may only be restarting. */
+    private static final long PROBLEM_AFTER_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private OutboundFindings() {}
+
+    /** Returns the findings of this node. Only the leader has any about webhooks. */
+    public static List<Finding> of(String node, List<WebhookStatus> webhooks, Optional<AccessControl> access) {
+        List<Finding.Builder> found = new ArrayList<>();
+        for (WebhookStatus webhook : webhooks) {
+            webhook.failure().ifPresent(why -> found.add(webhook(webhook, why)));
+        }
+        access.ifPresent(control -> {
+            control.keySetFailures()
+                    .forEach(text -> found.add(access(text, "check `keys` of that issuer in the access file")));
+            control.deadGrants()
+                    .forEach(text -> found.add(access("in its access file, " + text, "correct or remove the grant")));
+        });
+        return found.stream().map(finding -> finding.setNodeId(node).build()).toList();
+    }
+
+    /** A failure without waiting events means that the latest one was dropped. */
+    private static Finding.Builder webhook(WebhookStatus webhook, String why) {
+        boolean dropsEvents = webhook.queued() == 0;
+        boolean isProblem = dropsEvents || webhook.oldestNanos() >= PROBLEM_AFTER_NANOS;
+        return Finding.newBuilder()
+                .setCheck("webhooks")
+                .setSeverity(isProblem ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING)
+                .setText("can't deliver to the webhook " + webhook.webhook() + ": " + why
+                        + (dropsEvents ? "; events were dropped" : "; waiting events: " + webhook.queued()))
+                .setRemedy("check the receiver, and the webhook's settings; see docs/guide/webhooks.md");
+    }
+
+    private static Finding.Builder access(String text, String remedy) {
+        return Finding.newBuilder()
+                .setCheck("access")
+                .setSeverity(Severity.SEVERITY_WARNING)
+                .setText(text)
+                .setRemedy(remedy);
+    }
+}

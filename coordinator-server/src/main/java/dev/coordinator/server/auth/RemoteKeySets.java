@@ -1,0 +1,79 @@
+package dev.coordinator.server.auth;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.coordinator.server.auth.KeySetSource.KeyUrl;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Key sets of all issuers that have a URL. They outlive a reload of the access file. Their threads end when they are
+ * idle, so there is nothing to close. Thread-safe; never blocks.
+ */
+final class RemoteKeySets {
+
+    private final LongSupplier nanos;
+    private final Runnable onChange;
+    private final ExecutorService fetching;
+    private final ScheduledThreadPoolExecutor timer;
+    private Map<KeyUrl, RemoteKeySet> sets = Map.of();
+
+    /** @param onChange runs after the keys of an issuer have changed */
+    RemoteKeySets(LongSupplier nanos, Runnable onChange) {
+        this.nanos = nanos;
+        this.onChange = onChange;
+        ThreadFactory threads = new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("coordinator-key-sets")
+                .build();
+        // Each key set has at most one task, so the number of issuers limits the threads.
+        fetching = Executors.newCachedThreadPool(threads);
+        timer = new ScheduledThreadPoolExecutor(1, threads);
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
+        timer.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns the key sets of these issuers, and drops all others. An issuer whose URL stays keeps its keys. */
+    synchronized Map<KeyUrl, RemoteKeySet> retain(Collection<TokenIssuer> issuers) {
+        Map<KeyUrl, RemoteKeySet> next = new HashMap<>();
+        for (TokenIssuer issuer : issuers) {
+            if (issuer.keySource() instanceof KeyUrl source) {
+                next.put(source, sets.containsKey(source) ? sets.get(source) : create(source));
+            }
+        }
+        sets = Map.copyOf(next);
+        return sets;
+    }
+
+    private RemoteKeySet create(KeyUrl source) {
+        Optional<TokenIssuer.IssuerKeys> known = sets.entrySet().stream()
+                .filter(old -> old.getKey().issuer().equals(source.issuer())
+                        && old.getKey().url().equals(source.url()))
+                .flatMap(old -> old.getValue().keys().stream())
+                .findFirst();
+        return new RemoteKeySet(source, known, nanos, fetching, timer, onChange);
+    }
+
+    /** Starts the fetches that are due. */
+    void tick() {
+        all().forEach(RemoteKeySet::fetchIfDue);
+    }
+
+    /** Describes each key set whose latest fetch has failed. */
+    List<String> failures() {
+        return all().stream().flatMap(set -> set.failure().stream()).sorted().toList();
+    }
+
+    private synchronized Collection<RemoteKeySet> all() {
+        return sets.values();
+    }
+}
