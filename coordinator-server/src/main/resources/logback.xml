@@ -4,7 +4,7 @@
   info, warn), which the node sets from its configuration before it logs anything.
 
   It goes to standard output, warnings too: journald and container runtimes collect both streams, and one stream keeps
-  the order of events. It is written by the thread that logs, so nothing is lost when the process stops at once.
+  the order of events. A running node writes it through LogQueue, so no thread waits for a full pipe.
 -->
 <configuration>
   <include resource="logback-${log.format:-text}.xml"/>

@@ -50,6 +50,9 @@ final class ChangeLogger implements ChangeListener {
             writer.execute(() -> changes.forEach(change -> write(logIndex, change)));
         } catch (RejectedExecutionException full) {
             lost.addAndGet(changes.size());
+            LogQueue.STANDARD_OUTPUT.countDropped((int) changes.stream()
+                    .filter(change -> isLoggedAtInfo(change.kind()) || LOG.isDebugEnabled())
+                    .count());
         }
     }
 

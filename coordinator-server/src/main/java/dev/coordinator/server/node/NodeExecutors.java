@@ -1,6 +1,8 @@
 package dev.coordinator.server.node;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +22,7 @@ final class NodeExecutors implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeExecutors.class);
     private static final int MAX_QUEUED_READS = 10_000;
     private static final int MAX_QUEUED_LINES = 10_000;
+    private static final Duration LAST_LINES = Duration.ofMillis(500);
     private static final long TICK_MILLIS = 100;
     private static final long FILE_CHECK_MILLIS = 1_000;
 
@@ -39,12 +42,29 @@ final class NodeExecutors implements AutoCloseable {
     private final ExecutorService readers = new ThreadPoolExecutor(
             2, 2, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_READS), named("reads"));
 
-    /** Writes log lines. */
-    private final ExecutorService logWriter = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_LINES), named("log-writer"));
+    /** Writes the log lines of changes. */
+    private final ExecutorService logWriter = lineWriter("log-writer");
+
+    /** Separate, so that a blocked audit file and a blocked standard output don't block each other. */
+    private final ExecutorService auditWriter = lineWriter("audit-writer");
+
+    private static ExecutorService lineWriter(String name) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_QUEUED_LINES),
+                named(name, LogQueue.PatientThread::new));
+    }
 
     private static ThreadFactory named(String name) {
+        return named(name, Executors.defaultThreadFactory());
+    }
+
+    private static ThreadFactory named(String name, ThreadFactory threads) {
         return new ThreadFactoryBuilder()
+                .setThreadFactory(threads)
                 .setDaemon(true)
                 .setNameFormat("coordinator-" + name)
                 .build();
@@ -99,6 +119,10 @@ final class NodeExecutors implements AutoCloseable {
         return logWriter;
     }
 
+    ExecutorService auditWriter() {
+        return auditWriter;
+    }
+
     @Override
     public void close() {
         periodicTasks.forEach(task -> task.cancel(false));
@@ -108,6 +132,10 @@ final class NodeExecutors implements AutoCloseable {
         readers.shutdownNow();
         membership.shutdown();
         logWriter.shutdown();
+        auditWriter.shutdown();
         completions.shutdown();
+        for (ExecutorService writer : List.of(auditWriter, logWriter)) {
+            boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(writer, LAST_LINES);
+        }
     }
 }

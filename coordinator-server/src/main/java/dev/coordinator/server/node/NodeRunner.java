@@ -1,10 +1,13 @@
 package dev.coordinator.server.node;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
+import dev.coordinator.server.replication.FailStop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
@@ -17,6 +20,12 @@ final class NodeRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRunner.class);
 
+    /** How long the end of the process waits for the last log lines. */
+    private static final Duration LAST_LINES = Duration.ofSeconds(1);
+
+    /** Time for a stop beyond {@code shutdown.grace}. A stop that needs more waits for a disk or a blocked thread. */
+    private static final Duration MAX_STOP = Duration.ofSeconds(15);
+
     /** Work before the node starts. */
     @FunctionalInterface
     interface Preparation {
@@ -25,6 +34,7 @@ final class NodeRunner {
 
     private final NodeConfiguration configuration;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private final FailStop failStop = new ProcessFailStop();
     private Optional<CoordinatorNode> node = Optional.empty();
 
     NodeRunner(NodeConfiguration configuration) {
@@ -39,6 +49,10 @@ final class NodeRunner {
      * @param afterwards called when the node has stopped, before the process ends
      */
     int runUntilStopped(Preparation preparation, Runnable started, Runnable afterwards) throws Exception {
+        LogQueue.STANDARD_OUTPUT.start();
+        // Java would print them to standard error, on the thread that ends.
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, thrown) -> LOG.error("event=thread-failed thread={}", thread.getName(), thrown));
         Thread hook = new Thread(() -> stop(afterwards), "coordinator-shutdown");
         if (!tryChangeShutdownHook(() -> Runtime.getRuntime().addShutdownHook(hook))) {
             return ServerExitStatus.OK;
@@ -50,6 +64,7 @@ final class NodeRunner {
                 return ServerExitStatus.OK;
             }
             afterwards.run();
+            LogQueue.STANDARD_OUTPUT.flush(LAST_LINES);
             throw failed;
         }
         LOG.info(
@@ -63,6 +78,7 @@ final class NodeRunner {
                         configuration.http().listen(), configuration.http().unix()),
                 configuration.raft().listen(),
                 ServerVersion.current());
+        LogQueue.STANDARD_OUTPUT.flush(LAST_LINES);
         started.run();
         stopped.await();
         return ServerExitStatus.OK;
@@ -92,16 +108,29 @@ final class NodeRunner {
             return;
         }
         preparation.prepare();
-        node = Optional.of(CoordinatorNode.start(configuration, new ProcessFailStop()));
+        node = Optional.of(CoordinatorNode.start(configuration, failStop));
     }
 
     private synchronized void stop(Runnable afterwards) {
         LOG.info("event=stopping node={}", configuration.node().id());
+        Duration limit = configuration.shutdown().grace().plus(MAX_STOP);
+        Thread limiter = new Thread(
+                () -> {
+                    if (!Uninterruptibles.awaitUninterruptibly(stopped, limit)) {
+                        failStop.stop(
+                                "the stop did not end within " + limit.toSeconds() + " s",
+                                new IllegalStateException("no progress"));
+                    }
+                },
+                "coordinator-stop-limit");
+        limiter.setDaemon(true);
+        limiter.start();
         try {
             node.ifPresent(CoordinatorNode::close);
         } finally {
             afterwards.run();
             LOG.info("event=stopped node={}", configuration.node().id());
+            LogQueue.STANDARD_OUTPUT.flush(LAST_LINES);
             stopped.countDown();
         }
     }
