@@ -138,7 +138,7 @@ public final class OfflineLogReader implements Closeable {
 
     private LogEnd replayLog(LogReplayer logReplayer, LogEnd from, long maxIndex) throws IOException {
         try {
-            RocksDbFileVerifier.verify(directory.log());
+            RocksDbFileVerifier.prepareForOpening(directory.log());
         } catch (RocksDbFileVerifier.DamagedFileException broken) {
             throw damaged(String.valueOf(broken.getMessage()));
         }

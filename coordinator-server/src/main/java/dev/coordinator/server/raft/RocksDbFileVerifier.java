@@ -3,14 +3,21 @@ package dev.coordinator.server.raft;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Verifier of RocksDB's manifest and write-ahead log, run before the database opens them.
@@ -26,6 +33,7 @@ import java.util.zip.CRC32C;
  */
 final class RocksDbFileVerifier {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RocksDbFileVerifier.class);
     private static final Pattern WRITE_AHEAD = Pattern.compile("\\d+\\.log");
     private static final String CURRENT = "CURRENT";
 
@@ -38,6 +46,9 @@ final class RocksDbFileVerifier {
     private static final int MAX_TYPE = 4;
 
     private static final int FIRST_PART = 2;
+
+    /** The smallest unit that a disk writes as a whole. */
+    private static final int SECTOR_BYTES = 512;
 
     private RocksDbFileVerifier() {}
 
@@ -52,44 +63,90 @@ final class RocksDbFileVerifier {
     }
 
     /**
-     * Verifies the files in {@code folder}. Does nothing if there is no database.
+     * Verifies the files in {@code folder}, and cuts a torn last write off, because RocksDB rejects one with missing
+     * pages. Changes nothing if a file is damaged.
      *
-     * @throws DamagedFileException if a file is damaged other than by being cut off at its end
-     * @throws IOException if a file can't be read
+     * @throws DamagedFileException if a file is damaged other than by a torn last write
+     * @throws IOException if a file can't be read or written
      */
-    static void verify(Path folder) throws IOException {
-        if (!Files.exists(folder.resolve(CURRENT))) {
-            return;
-        }
-        String manifest = Files.readString(folder.resolve(CURRENT), StandardCharsets.ISO_8859_1)
-                .strip();
-        try (Stream<Path> files = Files.list(folder)) {
-            List<Path> read = files.filter(file -> isReadAtOpen(String.valueOf(file.getFileName()), manifest))
-                    .sorted()
-                    .toList();
-            for (Path file : read) {
-                verifyFile(file);
+    static void prepareForOpening(Path folder) throws IOException {
+        for (Map.Entry<Path, Long> torn : verify(folder).entrySet()) {
+            try (FileChannel file = FileChannel.open(torn.getKey(), StandardOpenOption.WRITE)) {
+                long removed = file.size() - torn.getValue();
+                file.truncate(torn.getValue()).force(true);
+                LOG.warn("event=torn-write-removed file={} bytes={}", torn.getKey(), removed);
             }
         }
     }
 
-    private static boolean isReadAtOpen(String name, String manifest) {
-        return name.equals(manifest) || WRITE_AHEAD.matcher(name).matches();
+    /**
+     * Verifies the files in {@code folder}. Does nothing if there is no database.
+     *
+     * @return the files that end with a torn write, each with the length of its valid part
+     * @throws DamagedFileException if a file is damaged other than by a torn last write
+     * @throws IOException if a file can't be read
+     */
+    static Map<Path, Long> verify(Path folder) throws IOException {
+        if (!Files.exists(folder.resolve(CURRENT))) {
+            return Map.of();
+        }
+        String manifest = Files.readString(folder.resolve(CURRENT), StandardCharsets.ISO_8859_1)
+                .strip();
+        List<Path> read;
+        try (Stream<Path> files = Files.list(folder)) {
+            // By number, so the newest write-ahead log precedes the manifest.
+            read = files.filter(file -> name(file).equals(manifest) || isWriteAhead(file))
+                    .sorted(Comparator.comparing((Path file) -> name(file).length())
+                            .thenComparing(RocksDbFileVerifier::name))
+                    .toList();
+        }
+        Map<Path, Long> torn = new TreeMap<>();
+        for (int i = 0; i < read.size(); i++) {
+            Path file = read.get(i);
+            boolean hasLastWrite = !isWriteAhead(file) || !hasWriteAheadData(read.subList(i + 1, read.size()));
+            long valid = verifyFile(file, hasLastWrite);
+            if (hasLastWrite && valid < Files.size(file)) {
+                torn.put(file, valid);
+            }
+        }
+        return torn;
     }
 
-    private static void verifyFile(Path file) throws IOException {
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    private static boolean isWriteAhead(Path file) {
+        return WRITE_AHEAD.matcher(name(file)).matches();
+    }
+
+    private static boolean hasWriteAheadData(List<Path> files) {
+        return files.stream()
+                .anyMatch(file -> isWriteAhead(file) && file.toFile().length() > 0);
+    }
+
+    /**
+     * Returns the length of the valid records.
+     *
+     * @param hasLastWrite whether no later file continues this one
+     */
+    private static long verifyFile(Path file, boolean hasLastWrite) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BLOCK_BYTES)) {
             long begin = 0;
+            long valid = 0;
             boolean isTorn = false;
             for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
                 int end = isTorn ? 0 : endOfRecords(block);
-                boolean isDamaged = isTorn ? beginsRecord(block, 0) : end < block.length && !mayBeTorn(block, end);
+                boolean isDamaged =
+                        isTorn ? beginsRecord(block, 0) : end < block.length && !mayBeTorn(block, end, hasLastWrite);
                 if (isDamaged) {
                     throw new DamagedFileException(file, begin + end);
                 }
                 isTorn = isTorn || end < block.length;
+                valid += end;
                 begin += block.length;
             }
+            return valid;
         }
     }
 
@@ -117,7 +174,7 @@ final class RocksDbFileVerifier {
      * Whether the rest may be an unfinished write: a partial record at the end of the file, or a record with missing
      * pages, which read as zeros. An acknowledged write is complete, so no record follows an unfinished one.
      */
-    private static boolean mayBeTorn(byte[] block, int at) {
+    private static boolean mayBeTorn(byte[] block, int at, boolean hasLastWrite) {
         if (block.length - at < HEADER_BYTES) {
             return true;
         }
@@ -126,7 +183,40 @@ final class RocksDbFileVerifier {
                 && isKnown(block[at + TYPE_AT])
                 && at + HEADER_BYTES + length(block, at) > block.length
                 && !isWholeWithAnotherLength(block, at);
-        return (isMissing || isCutOff) && !beginsRecord(block, at + HEADER_BYTES);
+        return (isMissing || isCutOff || (hasLastWrite && lacksSector(block, at)))
+                && !beginsRecord(block, at + HEADER_BYTES);
+    }
+
+    /**
+     * Whether the record is zero as far as it lies in one sector. A few bytes may be zero in a complete record too, so
+     * then it must not be a complete record with a flipped bit.
+     */
+    private static boolean lacksSector(byte[] block, int at) {
+        int end = Math.min(block.length, at + HEADER_BYTES + length(block, at));
+        int zeros = 0;
+        for (int sector = at - at % SECTOR_BYTES; sector < end; sector += SECTOR_BYTES) {
+            int from = Math.max(at, sector);
+            int to = Math.min(block.length, sector + SECTOR_BYTES);
+            if (IntStream.range(from, to).allMatch(each -> block[each] == 0)) {
+                zeros += Math.min(end, to) - from;
+            }
+        }
+        return zeros > 0
+                && !isWholeWithAnotherLength(block, at)
+                && (zeros > HEADER_BYTES || !isWholeWithAFlippedBit(block, at, end));
+    }
+
+    private static boolean isWholeWithAFlippedBit(byte[] block, int at, int end) {
+        byte[] changed = block.clone();
+        for (int bit = at * Byte.SIZE; bit < end * Byte.SIZE; bit++) {
+            int index = bit / Byte.SIZE;
+            changed[index] ^= (byte) (1 << (bit % Byte.SIZE));
+            if (isRecord(changed, at)) {
+                return true;
+            }
+            changed[index] = block[index];
+        }
+        return false;
     }
 
     /** Whether another write, a full record or a first fragment, begins at or after {@code from}. */

@@ -44,7 +44,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         try {
-            RocksDbFileVerifier.verify(Path.of(uri));
+            RocksDbFileVerifier.prepareForOpening(Path.of(uri));
         } catch (RocksDbFileVerifier.DamagedFileException damagedFileException) {
             throw new IllegalStateException(
                     damagedFileException.getMessage() + "; " + DataDirectory.replacementAdvice(), damagedFileException);

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Damaged data stops a node at its start and never loses a decision. */
 final class DamagedDataTest {
@@ -72,6 +74,48 @@ final class DamagedDataTest {
             group.start(NODE);
 
             assertThat(group.appendToLeader("after").outcome()).isEqualTo("applied");
+        }
+    }
+
+    /**
+     * The file has its new length, but some sectors of the last write read as zeros.
+     *
+     * @param from the first of them, counted from the one in which the write begins
+     */
+    @ParameterizedTest
+    @CsvSource({"5000, 1, 1000", "5000, 3, 2", "5000, 0, 1", "100000, 70, 8", "100000, 0, 8", "100000, 150, 1000"})
+    void lastWriteWithMissingSectorsIsRemoved(int bytes, int from, int sectors) throws IOException {
+        try (TestGroup group = TestGroup.of(root, 1_000_000, NODE.value())) {
+            group.start(NODE);
+            List<String> acknowledged = group.appendMany("entry", 5);
+            Path log = lastLogFile(group);
+            int begin = (int) Files.size(log);
+            group.appendMany("x".repeat(bytes), 1);
+            group.stopAll();
+            byte[] torn = Files.readAllBytes(log);
+            int first = (begin / 512 + from) * 512;
+            Arrays.fill(torn, Math.max(begin, first), Math.min(torn.length, first + sectors * 512), (byte) 0);
+            Files.write(log, torn);
+
+            group.start(NODE);
+
+            group.awaitLeader();
+            group.awaitEverywhere(acknowledged);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, 1024", "1024, 2147483647"})
+    void missingSectorsOfEarlierWritesStopTheStart(int from, int to) throws IOException {
+        try (TestGroup group = withEntries()) {
+            Path log = lastLogFile(group);
+            byte[] bytes = Files.readAllBytes(log);
+            Arrays.fill(bytes, from, Math.min(to, bytes.length), (byte) 0);
+            Files.write(log, bytes);
+
+            assertThatExceptionOfType(RaftStartException.class)
+                    .isThrownBy(() -> group.start(NODE))
+                    .withMessageContaining("Replace a node");
         }
     }
 
