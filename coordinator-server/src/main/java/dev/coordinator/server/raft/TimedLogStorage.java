@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,19 +29,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimedLogStorage extends RocksDBLogStorage {
 
+    /**
+     * How long old entries remain readable. JRaft checks that the log has an entry, reads it without its lock, and stops
+     * the node if a snapshot has removed it in between.
+     */
+    static final Duration COMPACTION_DELAY = Duration.ofSeconds(5);
+
     private final WriteLatencyWindow times;
     private final FatalErrorLatch fatalErrorLatch;
+    private final WorkMarker work = new WorkMarker();
     private volatile Optional<LastEntry> lastEntry = Optional.empty();
     private volatile Optional<LogPositionFile> position = Optional.empty();
 
     /** The last entry before the latest write; only that write may be torn after a power cut. */
     private volatile long durableIndex;
 
-    /**
-     * Index at which the log continued after a reset: JRaft leaves a placeholder entry there. Accessed only by the
-     * thread that appends.
-     */
-    private long placeholderIndex;
+    /** Removals of old entries that are not due yet, oldest first. */
+    private final Deque<Compaction> compactions = new ConcurrentLinkedDeque<>();
+
+    private record Compaction(long firstIndexKept, long dueNanos) {}
 
     /** The index is stored separately, because JRaft changes the id of its latest entry when it truncates the log. */
     private record LastEntry(long index, LogEntry entry) {}
@@ -66,11 +74,15 @@ final class TimedLogStorage extends RocksDBLogStorage {
             fatalErrorLatch.raise(contradiction.get(), new IllegalStateException("JRaft overwrites an applied entry"));
             return 0;
         }
+        if (!compactIfDue()) {
+            return 0;
+        }
         times.writeStarted();
+        work.begin();
         try {
             lastEntry = Optional.empty();
             int appended = super.appendEntries(entries);
-            placeholderIndex = 0;
+
             if (appended > 0) {
                 durableIndex = entries.get(0).getId().getIndex() - 1;
                 LogEntry latest = entries.get(appended - 1);
@@ -78,6 +90,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
             }
             return appended;
         } finally {
+            work.end();
             times.writeEnded();
         }
     }
@@ -90,7 +103,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
     private Optional<String> findOverwrittenEntry(LogEntry next) {
         long index = next.getId().getIndex();
         long end = lastEntry.map(LastEntry::index).orElseGet(super::getLastLogIndex);
-        LogEntry known = index <= end && index != placeholderIndex ? getEntry(index) : null;
+        LogEntry known = index <= end ? getEntry(index) : null;
         return known == null || isSameEntry(known, next)
                 ? Optional.empty()
                 : Optional.of("entry " + index + " of the leader's log, of term "
@@ -112,33 +125,60 @@ final class TimedLogStorage extends RocksDBLogStorage {
         return known.isPresent() && known.get().index() == index ? known.get().entry() : super.getEntry(index);
     }
 
+    /** Immediate only if the log does not reach the snapshot, because it would have a gap otherwise. */
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
+        if (firstIndexKept > getLastLogIndex() + 1) {
+            compactions.clear();
+            return compact(firstIndexKept);
+        }
+        compactions.add(new Compaction(firstIndexKept, times.nowNanos() + COMPACTION_DELAY.toNanos()));
+        return compactIfDue();
+    }
+
+    private boolean compactIfDue() {
+        long firstIndexKept = 0;
+        while (!compactions.isEmpty() && compactions.getFirst().dueNanos() - times.nowNanos() <= 0) {
+            firstIndexKept = compactions.removeFirst().firstIndexKept();
+        }
+        return firstIndexKept == 0 || compact(firstIndexKept);
+    }
+
+    private boolean compact(long firstIndexKept) {
         lastEntry = Optional.empty();
-        return super.truncatePrefix(firstIndexKept);
+        return work.run(() -> super.truncatePrefix(firstIndexKept));
     }
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         lastEntry = Optional.empty();
         durableIndex = Math.min(durableIndex, lastIndexKept);
-        position.ifPresent(file -> file.lowerTo(lastIndexKept));
-        return super.truncateSuffix(lastIndexKept);
+        return work.run(() -> {
+            position.ifPresent(file -> file.lowerTo(lastIndexKept));
+            return getLastLogIndex() <= lastIndexKept || super.truncateSuffix(lastIndexKept);
+        });
     }
 
+    /**
+     * Empties a log that contradicts a snapshot. JRaft's own method destroys the database and creates it again, so a
+     * crash in between leaves no log. After a crash between these two steps, the next start repeats them.
+     */
     @Override
     public boolean reset(long nextLogIndex) {
-        lastEntry = Optional.empty();
-        placeholderIndex = nextLogIndex;
-        durableIndex = Math.min(durableIndex, nextLogIndex - 1);
-        position.ifPresent(file -> file.lowerTo(nextLogIndex - 1));
-        return super.reset(nextLogIndex);
+        compactions.clear();
+        return truncateSuffix(nextLogIndex - 1) && compact(nextLogIndex);
+    }
+
+    /** The write in progress. */
+    WorkMarker work() {
+        return work;
     }
 
     @Override
     public void shutdown() {
         position.ifPresent(LogPositionFile::close);
         position = Optional.empty();
+        Optional.ofNullable(compactions.peekLast()).ifPresent(last -> compact(last.firstIndexKept()));
         super.shutdown();
     }
 
@@ -171,6 +211,10 @@ final class TimedLogStorage extends RocksDBLogStorage {
                     return monotonicNanos.getAsLong();
                 }
             });
+        }
+
+        long nowNanos() {
+            return monotonicNanos.getAsLong();
         }
 
         void writeStarted() {

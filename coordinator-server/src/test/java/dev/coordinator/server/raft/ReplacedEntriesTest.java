@@ -11,8 +11,10 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,24 +34,29 @@ final class ReplacedEntriesTest {
     Path root;
 
     private final List<String> faults = new ArrayList<>();
+    private long nowNanos;
 
     @SuppressWarnings("NullAway.Init")
     private TimedLogStorage log;
 
     @BeforeEach
     void openWithFiveEntries() {
+        open();
+        assertThat(append(1, 1, 5)).isEqualTo(5);
+    }
+
+    private void open() {
         JRaftProcessSetup.prepare("group");
         log = new TimedLogStorage(
                 root.toString(),
                 new RaftOptions(),
-                new WriteLatencyWindow(System::nanoTime, LogMetrics.NONE),
+                new WriteLatencyWindow(() -> nowNanos, LogMetrics.NONE),
                 new FatalErrorLatch((why, cause) -> faults.add(why)));
         LogStorageOptions options = new LogStorageOptions();
         options.setGroupId("group");
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(DefaultJRaftServiceFactory.newInstance().createLogEntryCodecFactory());
         assertThat(log.init(options)).isTrue();
-        assertThat(append(1, 1, 5)).isEqualTo(5);
     }
 
     @AfterEach
@@ -88,11 +95,38 @@ final class ReplacedEntriesTest {
         assertThat(faults).isEmpty();
     }
 
-    /** The library keeps the old entry there, or adds an empty one, until the leader's entry arrives. */
+    /** So no crash can leave the node without a log, or with an entry that no leader wrote. */
+    @Test
+    void resetKeepsTheDatabaseAndLeavesNoEntry() throws IOException {
+        String identity = Files.readString(root.resolve("IDENTITY"));
+
+        assertThat(log.reset(4)).isTrue();
+        close();
+        open();
+
+        assertThat(root.resolve("IDENTITY")).hasContent(identity);
+        assertThat(log.getFirstLogIndex()).isEqualTo(4);
+        assertThat(LongStream.rangeClosed(1, 5)).allMatch(index -> log.getEntry(index) == null);
+    }
+
+    /** A thread of the library may be about to read one. */
+    @Test
+    void entriesThatASnapshotCoversRemainReadableForAWhile() {
+        log.truncatePrefix(4);
+        append(1, 6, 6);
+        assertThat(log.getEntry(1)).isNotNull();
+
+        nowNanos += TimedLogStorage.COMPACTION_DELAY.toNanos();
+        append(1, 7, 7);
+
+        assertThat(log.getEntry(3)).isNull();
+        assertThat(log.getFirstLogIndex()).isEqualTo(4);
+    }
+
     @Test
     void logThatWasResetMayReplaceItsFirstEntry() {
         log.reset(5);
-        assertThat(log.getLastLogIndex()).isEqualTo(5);
+        assertThat(log.getEntry(5)).isNull();
         assertThat(append(2, 5, 6)).isEqualTo(2);
 
         log.reset(31);
