@@ -598,6 +598,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorDiskHangs"}', value: 1}
 
+  # A node that was stalled, dropped log lines and found a damaged snapshot, beside a healthy one.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_node_stalled{job="coordinator", instance="n1"}'
+        values: '0x4 1 0x8'
+      - series: 'coordinator_node_stalled{job="coordinator", instance="n2"}'
+        values: '0x13'
+      - series: 'coordinator_log_lines_dropped_total{job="coordinator", instance="n1"}'
+        values: '0x4 70x8'
+      - series: 'coordinator_log_lines_dropped_total{job="coordinator", instance="n2"}'
+        values: '5x13'
+      - series: 'coordinator_snapshots_damaged_total{job="coordinator", instance="n1"}'
+        values: '0x4 1x8'
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorNodeStalled", instance="n1"}', value: 1}
+          - {labels: '{alertname="CoordinatorLogLinesDropped", instance="n1"}', value: 1}
+          - {labels: '{alertname="CoordinatorSnapshotDamaged", instance="n1"}', value: 1}
+
   # A disk that is nearly full; an unreadable one reports nothing.
   - interval: 15s
     input_series:

@@ -188,7 +188,7 @@ groups:
             There are more pools than metrics.max_pools. Raise it, or set it to 0 and use the sums.
 
       - alert: CoordinatorCheckInsTurnedAway
-        expr: sum by (job, outcome) (rate(coordinator_check_ins_total{outcome=~"overloaded|no_leader|outcome_unknown"}[2m])) > 0
+        expr: sum by (job, outcome) (rate(coordinator_check_ins_total{outcome=~"overloaded|no_leader|node_stalled|outcome_unknown"}[2m])) > 0
         for: 2m
         labels: {severity: ticket}
         annotations:
@@ -216,7 +216,32 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: a disk write takes {{ $value | humanizeDuration }}"
           description: >-
-            The disk hangs. If this node is the leader and stays so, stop it; the others continue.
+            The disk hangs. The other nodes take over if their disks work; if all hang, check what they share.
+
+      - alert: CoordinatorNodeStalled
+        expr: max_over_time(coordinator_node_stalled[5m]) == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} makes no progress"
+          description: >-
+            The other nodes serve its clients, but the cluster may not tolerate another failure. Its log names the cause
+            in `event=stalled`; see "A node is stalled" in docs/operate/troubleshoot.md.
+
+      - alert: CoordinatorLogLinesDropped
+        expr: increase(coordinator_log_lines_dropped_total[10m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines"
+          description: >-
+            Its standard output is not read in time. Leases aren't affected. Check the log collector.
+
+      - alert: CoordinatorSnapshotDamaged
+        expr: increase(coordinator_snapshots_damaged_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged snapshot"
+          description: >-
+            It was not used. Check the disk of this node, and that of the leader if the log has `event=snapshot-rejected`.
 
       - alert: CoordinatorDiskFull
         expr: coordinator_disk_free_bytes / (coordinator_disk_bytes > 0) < 0.1

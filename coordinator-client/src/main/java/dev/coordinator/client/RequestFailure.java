@@ -58,7 +58,8 @@ sealed interface RequestFailure {
         String message = code + (reason.isEmpty() ? "" : " " + reason) + ": " + status.getMessage();
         RetryLater retryLater = new RetryLater(message, details.retryAfter().orElse(Duration.ZERO));
         return switch (code) {
-            case UNAVAILABLE -> reason.isEmpty() ? new Unreachable(message) : retryLater;
+            case UNAVAILABLE ->
+                reason.isEmpty() || reason.equals("NODE_STALLED") ? new Unreachable(message) : retryLater;
             case OK, CANCELLED, UNKNOWN, INTERNAL, DEADLINE_EXCEEDED -> new Unreachable(message);
             case ABORTED -> retryLater;
             case RESOURCE_EXHAUSTED -> reason.equals("LIMIT_REACHED") ? new PermanentRejection(message) : retryLater;

@@ -28,6 +28,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     private static final String NOT_LEADER = "NOT_LEADER";
 
     private static final String OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN";
+    private static final String NODE_STALLED = "NODE_STALLED";
 
     /** Whether another node may succeed. A rejection is the same everywhere. */
     boolean isWorthAnotherNode() {
@@ -52,7 +53,10 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
     /** Whether the cluster may have executed the request, or may still execute it. */
     boolean mayHaveTakenEffect() {
-        return mayHaveBeenSent && !hasNoLeader() && !isNotLeader();
+        return mayHaveBeenSent
+                && !hasNoLeader()
+                && !isNotLeader()
+                && !NODE_STALLED.equals(ErrorDetails.of(failure).reason());
     }
 
     /** Whether the rejection of a repeated change may result from the first attempt, which was executed. */

@@ -87,6 +87,16 @@ final class ApiErrors {
         return withRetryDelay(error(Code.UNAVAILABLE, "this node is stopping", "NODE_STOPPING", Map.of()), 0);
     }
 
+    static Status nodeStalled() {
+        return withRetryDelay(
+                error(
+                        Code.UNAVAILABLE,
+                        "this node makes no progress; the request was not processed, send it to another node",
+                        "NODE_STALLED",
+                        Map.of()),
+                ReplicationErrors.NO_LEADER_MILLIS);
+    }
+
     /** Internal error of this node; its log has the details. */
     static Status internalError() {
         return error(Code.INTERNAL, "internal error; the log of this node has the details", "BROKEN", Map.of())

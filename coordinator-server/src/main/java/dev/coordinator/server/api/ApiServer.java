@@ -177,7 +177,19 @@ public final class ApiServer {
         }
         healthPoll = loops.group()
                 .scheduleWithFixedDelay(
-                        nodeHealth::update, HEALTH_POLL_MILLIS, HEALTH_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                        () -> pollHealth(state.status().get().stalled()),
+                        HEALTH_POLL_MILLIS,
+                        HEALTH_POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** A stalled node would send nothing on its streams, so it ends them. */
+    private void pollHealth(boolean isStalled) {
+        nodeHealth.update();
+        leases.setStalled(isStalled);
+        if (isStalled) {
+            changes.hub().endWatches();
+        }
     }
 
     private static ListenerLimits listenerLimits(ApiServerConfig settings, ApiSecurity security) {

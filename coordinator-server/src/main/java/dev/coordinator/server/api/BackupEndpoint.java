@@ -4,8 +4,8 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseStateMachine;
-import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.backup.Backup;
@@ -93,12 +93,12 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
             return;
         }
         open.add(stream);
-        queries.read(consistency, LeaseStateMachine::snapshot, new StateReader.ReadCallback<>() {
+        // The copy follows this read, so it has every entry that the read has seen.
+        queries.read(consistency, LeaseStateMachine::time, new StateReader.ReadCallback<>() {
             @Override
-            public void succeeded(long logIndex, StateSnapshot snapshot) {
-                Backup backup = new Backup(metadata(consistency, logIndex), snapshot);
+            public void succeeded(long logIndex, ClusterTime time) {
                 try {
-                    writers.execute(() -> send(backup, stream));
+                    writers.execute(() -> send(consistency, stream));
                 } catch (RejectedExecutionException stopping) {
                     release(stream, ApiErrors.nodeStopping());
                 }
@@ -124,21 +124,22 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
                 settings.version());
     }
 
-    private void send(Backup backup, BackupResponseStream stream) {
+    private void send(ReadConsistency consistency, BackupResponseStream stream) {
         Status failure = ApiErrors.internalError();
+        long logIndex = 0;
         try {
+            StateReader.StateCopy copy = queries.copyState();
+            logIndex = copy.logIndex();
+            Backup backup = new Backup(metadata(consistency, logIndex), copy.snapshot());
             BackupRecordWriter.write(backup, stream);
             stream.complete();
             LOG.info(
                     "event=backup-sent index={} pools={}",
-                    backup.metadata().logIndex(),
+                    logIndex,
                     backup.snapshot().pools().size());
         } catch (IOException ended) {
             failure = ApiErrors.nodeStopping();
-            LOG.info(
-                    "event=backup-not-sent index={} why=\"{}\"",
-                    backup.metadata().logIndex(),
-                    ended.getMessage());
+            LOG.info("event=backup-not-sent index={} why=\"{}\"", logIndex, ended.getMessage());
         } catch (RuntimeException broken) {
             LOG.error("event=backup-not-made", broken);
         } finally {

@@ -26,6 +26,7 @@ final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private final FairQuota sessionQuota;
     private volatile boolean stopping;
+    private volatile boolean stalled;
 
     /** What processes check-ins, whether they arrive in a session or alone. */
     record CheckInServices(
@@ -88,6 +89,8 @@ final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
         session.start();
         if (stopping) {
             session.end(ApiErrors.nodeStopping());
+        } else if (stalled) {
+            session.end(ApiErrors.nodeStalled());
         }
         return session;
     }
@@ -102,6 +105,14 @@ final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
     void endSessions() {
         stopping = true;
         sessions.forEach(session -> session.end(ApiErrors.nodeStopping()));
+    }
+
+    /** Sets whether this node is stalled. Meanwhile it ends all sessions, so that clients move to another node. */
+    void setStalled(boolean isStalled) {
+        stalled = isStalled;
+        if (isStalled) {
+            sessions.forEach(session -> session.end(ApiErrors.nodeStalled()));
+        }
     }
 
     /** Accepts sessions again. */

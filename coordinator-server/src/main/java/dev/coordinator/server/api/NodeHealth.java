@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Health of this node, for load balancers and orchestrators. A node is healthy if it has not failed, is not being
+ * Health of this node, for load balancers and orchestrators. A node is healthy if it has not failed, is not stalled or being
  * drained, and knows the leader.
  */
 final class NodeHealth {
@@ -49,6 +49,8 @@ final class NodeHealth {
         List<String> problems = new ArrayList<>();
         if (status.role() == LogStatus.RaftRole.FAILED) {
             problems.add(FAILED);
+        } else if (status.stalled()) {
+            problems.add("this node makes no progress; its log says why");
         } else if (status.leader().isEmpty()) {
             problems.add("this node knows no leader");
         }

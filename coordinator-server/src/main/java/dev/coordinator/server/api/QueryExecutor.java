@@ -113,6 +113,11 @@ final class QueryExecutor {
         }
     }
 
+    /** Copies the state that this node has applied; blocks. */
+    StateReader.StateCopy copyState() {
+        return stateReader.copyState();
+    }
+
     Status toError(CommandFailure failure) {
         return errors.toError(failure, ReplicationErrors.RetryAdvice.SAME_REQUEST);
     }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** Errors for requests that got no decision. They say when to retry, and which node leads. */
 final class ReplicationErrors {
 
-    private static final int NO_LEADER_MILLIS = 200;
+    static final int NO_LEADER_MILLIS = 200;
     private static final int OVERLOADED_MILLIS = 100;
 
     private final RosterHolder nodes;
@@ -60,6 +60,7 @@ final class ReplicationErrors {
                         "this node is overloaded; the request was not processed and is safe to repeat",
                         failure.name(),
                         OVERLOADED_MILLIS);
+            case NODE_STALLED -> ApiErrors.nodeStalled();
             case OUTCOME_UNKNOWN ->
                 retryable(
                         Code.UNAVAILABLE,

@@ -48,6 +48,8 @@ public final class LeaderCandidates {
             unavailable.put(candidate.id(), found.isEmpty() ? "does not respond" : "was replaced by another node");
         } else if (same.get().draining()) {
             unavailable.put(candidate.id(), "is being drained");
+        } else if (same.get().isStalled()) {
+            unavailable.put(candidate.id(), "is stalled");
         } else {
             ready.put(candidate.id(), same.get());
         }

@@ -4,6 +4,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param draining whether it is being drained, and does not stand for election
  * @param applied checksum of the log entries that it has applied; empty if its release does not report it
  * @param newestRules the newest version of the lease rules that it supports; 1 if its release does not report it
+ * @param progress empty if its release does not report it
  */
 public record NodeInfo(
         NodeId node,
@@ -21,15 +23,40 @@ public record NodeInfo(
         long lastLogIndex,
         boolean draining,
         Optional<LogChecksum> applied,
-        int newestRules) {
+        int newestRules,
+        Optional<NodeProgress> progress) {
+
+    /**
+     * A node's progress, see {@link ProgressRule}.
+     *
+     * @param promptFor time since its last slow work
+     * @param stalled whether it makes no progress while others do
+     */
+    public record NodeProgress(Duration promptFor, boolean stalled) {}
 
     /** For a node of an older release, which reports no more. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1);
+        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty());
     }
 
     /** For a node of this release. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
-        this(node, storageId, lastLogIndex, draining, Optional.of(applied), RulesVersion.latestNumber());
+        this(
+                node,
+                storageId,
+                lastLogIndex,
+                draining,
+                Optional.of(applied),
+                RulesVersion.latestNumber(),
+                Optional.empty());
+    }
+
+    public NodeInfo with(NodeProgress reported) {
+        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, Optional.of(reported));
+    }
+
+    /** Whether it has reported that it is stalled. */
+    public boolean isStalled() {
+        return progress.filter(NodeProgress::stalled).isPresent();
     }
 }

@@ -43,6 +43,8 @@ public final class CheckInMetrics {
         NO_LEADER,
         /** The command queue was full. */
         OVERLOADED,
+        /** This node makes no progress. */
+        NODE_STALLED,
         /** It may or may not have been applied. */
         OUTCOME_UNKNOWN
     }

@@ -2,6 +2,7 @@ package dev.coordinator.server.metrics;
 
 import dev.coordinator.server.metrics.MetricFactory.Point;
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -13,6 +14,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -119,6 +122,19 @@ public final class MetricsRegistry {
                 "The last log entry applied on this node.",
                 () -> position.get().applied());
         registerStatusGauges(status);
+    }
+
+    /** Registers the metrics of a node that is held up. Both suppliers must not block. */
+    public void registerStalls(BooleanSupplier stalled, LongSupplier droppedLogLines) {
+        metrics.gauge(
+                "coordinator_node_stalled",
+                "1 while this node makes no progress and leaves its clients to the other nodes, else 0.",
+                () -> stalled.getAsBoolean() ? 1 : 0);
+        CounterWithCallback.builder()
+                .name("coordinator_log_lines_dropped_total")
+                .help("Log lines that were dropped because standard output was not read in time.")
+                .callback(out -> out.call((double) droppedLogLines.getAsLong()))
+                .register(registry);
     }
 
     private void registerStatusGauges(Supplier<NodeStatus> status) {

@@ -16,6 +16,7 @@ public final class StorageMetrics {
     private final DistributionDataPoint taking;
     private final CounterDataPoint taken;
     private final CounterDataPoint failed;
+    private final CounterDataPoint damaged;
     private volatile Optional<LatestSnapshot> latest = Optional.empty();
 
     StorageMetrics(MetricFactory metrics) {
@@ -35,6 +36,10 @@ public final class StorageMetrics {
                 metrics.counter("coordinator_snapshots_total", "Attempts to write a snapshot, by result.", "result");
         taken = snapshots.labelValues("taken");
         failed = snapshots.labelValues("failed");
+        damaged = metrics.counter(
+                        "coordinator_snapshots_damaged_total",
+                        "Damaged snapshots that this node did not send, or did not accept from the leader.")
+                .labelValues();
         metrics.optionalGauge(
                 "coordinator_snapshot_bytes",
                 "Size of the latest snapshot on the disk.",
@@ -63,6 +68,11 @@ public final class StorageMetrics {
     /** Counts a failed snapshot. */
     public void recordFailedSnapshot() {
         failed.inc();
+    }
+
+    /** Counts a damaged snapshot. */
+    public void recordDamagedSnapshot() {
+        damaged.inc();
     }
 
     /** Sets the latest snapshot on the disk. */

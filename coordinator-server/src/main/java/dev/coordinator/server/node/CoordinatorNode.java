@@ -106,7 +106,8 @@ public final class CoordinatorNode implements AutoCloseable {
             NodeTlsContexts tls = NodeTlsContexts.open(configuration);
             ApiServerConfig apiServerConfig = ConfigurationMapper.apiServerConfig(configuration, tls.api());
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
-            ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry.access(), threads.logWriter());
+            ApiSecurity apiSecurity =
+                    AccessFactory.open(configuration, metricsRegistry.access(), threads.auditWriter());
             NodeMetrics nodeMetrics = new NodeMetrics(
                     metricsRegistry,
                     configuration.metrics().maxPools(),
@@ -135,6 +136,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         log,
                         ClusterProbe.answerProbes(log.peers(), node -> hasRun(node, log.status(), keys, rosterHolder)),
                         changes);
+                log.monitorProgress(List.of(threads.timer(), threads.completions()), commandPipeline::setStalled);
+                metricsRegistry.registerStalls(() -> log.status().stalled(), LogQueue.STANDARD_OUTPUT::dropped);
                 VoterConfiguration voterConfiguration = log.voterConfiguration();
                 ClusterMembershipService clusterMembershipService = new ClusterMembershipService(
                         rosterHolder,

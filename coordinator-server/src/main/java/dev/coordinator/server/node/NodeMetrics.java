@@ -86,6 +86,11 @@ final class NodeMetrics implements LogMetrics {
     }
 
     @Override
+    public void snapshotDamaged() {
+        metricsRegistry.storage().recordDamagedSnapshot();
+    }
+
+    @Override
     public void snapshotStored(long index, long bytes, long writtenAtMillis) {
         metricsRegistry.storage().setLatestSnapshot(index, bytes, writtenAtMillis);
     }
@@ -135,6 +140,7 @@ final class NodeMetrics implements LogMetrics {
                     switch (commandFailure) {
                         case NO_LEADER -> CheckInMetrics.Unanswered.NO_LEADER;
                         case OVERLOADED -> CheckInMetrics.Unanswered.OVERLOADED;
+                        case NODE_STALLED -> CheckInMetrics.Unanswered.NODE_STALLED;
                         case OUTCOME_UNKNOWN -> CheckInMetrics.Unanswered.OUTCOME_UNKNOWN;
                     });
             commandCallback.failed(commandFailure);

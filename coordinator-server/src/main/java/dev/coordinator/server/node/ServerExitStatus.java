@@ -15,7 +15,7 @@ public final class ServerExitStatus {
     /** The node can't start: a port is in use, the disk is full. */
     public static final int CANNOT_START = 4;
 
-    /** The node stopped itself: it couldn't write its log, decode an entry or hold an invariant. */
+    /** The node stopped itself: it couldn't write its log, decode an entry, hold an invariant or make progress. */
     static final int FAIL_STOP = 70;
 
     private ServerExitStatus() {}

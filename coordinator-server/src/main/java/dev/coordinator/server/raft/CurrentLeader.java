@@ -46,6 +46,11 @@ final class CurrentLeader {
         return System.nanoTime() - lastContactNanos >= LONG_SILENCE_NANOS;
     }
 
+    /** Whether there has been no message from a leader, and no change of leader, for this long. */
+    boolean isSilentFor(Duration time) {
+        return System.nanoTime() - lastContactNanos >= time.toNanos();
+    }
+
     /** Whether the leader has been the same for a minute. */
     boolean isStable() {
         return leader.isPresent() && System.nanoTime() - changedNanos >= STABLE_NANOS;

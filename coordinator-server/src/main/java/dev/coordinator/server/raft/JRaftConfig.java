@@ -8,6 +8,8 @@ import dev.coordinator.server.tls.ListenerTls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** JRaft's configuration: durable, non-blocking, without JRaft's administration service, and with few threads. */
 final class JRaftConfig {
@@ -98,6 +100,7 @@ final class JRaftConfig {
         private final PeerAddressResolver peerAddressResolver;
         private final Optional<ListenerTls> tls;
         private volatile Optional<PeerClient> client = Optional.empty();
+        private Function<Object, CompletableFuture<Boolean>> permission = request -> PeerClient.ALLOWED;
 
         JRaftNodeOptions(PeerAddressResolver peerAddressResolver, Optional<ListenerTls> tls) {
             this.peerAddressResolver = peerAddressResolver;
@@ -119,6 +122,15 @@ final class JRaftConfig {
         /** Connects to these peers in the background, so that JRaft need not wait when it sends its next message. */
         void connectTo(Collection<PeerId> peers) {
             client.ifPresent(peerClient -> peers.forEach(peer -> peerClient.checkConnection(peer.getEndpoint(), true)));
+        }
+
+        /** Sets what decides whether a request of JRaft is sent. To be called before the node starts. */
+        void setPermission(Function<Object, CompletableFuture<Boolean>> newPermission) {
+            permission = newPermission;
+        }
+
+        Function<Object, CompletableFuture<Boolean>> permission() {
+            return permission;
         }
 
         PeerAddressResolver peerAddressResolver() {

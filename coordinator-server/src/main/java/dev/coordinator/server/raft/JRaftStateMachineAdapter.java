@@ -53,6 +53,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final SnapshotTrigger snapshotTrigger;
     private final LogMetrics meter;
     private final LogChecksumHistory checksum = new LogChecksumHistory();
+    private final WorkMarker work = new WorkMarker();
     private volatile long appliedIndex;
     private boolean leading;
 
@@ -75,6 +76,11 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** The call of the state machine in progress. */
+    WorkMarker work() {
+        return work;
     }
 
     /** Checksum of the entries that the state machine has applied. */
@@ -212,6 +218,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         SnapshotMeta meta = reader.load();
         long index = meta.getLastIncludedIndex();
         boolean installed = runUnlessFailed("the snapshot at entry " + index + " could not be installed", () -> {
+            work.end(); // A large snapshot may need any time.
             SnapshotMetadata.verify(Path.of(reader.getPath()), meta);
             LogChecksum applied = SnapshotChecksum.read(Path.of(reader.getPath()), index);
             try (InputStream snapshot = SnapshotFiles.open(Path.of(reader.getPath()))) {
@@ -243,12 +250,15 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         if (fatalErrorLatch.isRaised()) {
             return false;
         }
+        work.begin();
         try {
             action.run();
             return true;
         } catch (Throwable broken) {
             fatalErrorLatch.raise(otherwise, broken);
             return false;
+        } finally {
+            work.end();
         }
     }
 

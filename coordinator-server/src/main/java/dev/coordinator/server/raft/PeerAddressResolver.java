@@ -71,6 +71,14 @@ final class PeerAddressResolver {
                 .toList();
     }
 
+    /** The other nodes, without those that join or leave. */
+    List<ClusterMember> votersExcept(NodeId self) {
+        return rosterHolder.current().members().values().stream()
+                .filter(clusterMember ->
+                        !clusterMember.id().equals(self) && clusterMember.state() == ClusterMember.MemberState.MEMBER)
+                .toList();
+    }
+
     /** Whether this node has not received a roster from any log yet. */
     boolean hasNoRoster() {
         return rosterHolder.version() == 0;

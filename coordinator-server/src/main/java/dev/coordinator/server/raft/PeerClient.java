@@ -53,6 +53,9 @@ final class PeerClient implements RpcClient {
      */
     static final int KEEPALIVE_SECONDS = 5;
 
+    /** Permission for a request that needs no check. */
+    static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
+
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final long MAX_SYNC_WAIT_MILLIS = 50;
     private static final int CONNECT_MILLIS = 1000;
@@ -83,11 +86,17 @@ final class PeerClient implements RpcClient {
     private Function<Endpoint, Optional<Endpoint>> addressResolver = Optional::of;
     private Consumer<Endpoint> connectedListener = peer -> {};
     private Optional<PeerTls> tls = Optional.empty();
+    private Function<Object, CompletableFuture<Boolean>> permission = request -> ALLOWED;
     private volatile boolean closed;
 
     /** Sets how peer names are resolved to addresses. To be called before the first request. */
     void resolveAddressesWith(Function<Endpoint, Optional<Endpoint>> newResolver) {
         addressResolver = newResolver;
+    }
+
+    /** Sets what decides whether a request is sent or fails. To be called before the first request. */
+    void checkRequestsWith(Function<Object, CompletableFuture<Boolean>> newPermission) {
+        permission = newPermission;
     }
 
     /** Enables TLS: peers must authenticate before anything is sent to them. To be called before the first request. */
@@ -227,7 +236,22 @@ final class PeerClient implements RpcClient {
     public void invokeAsync(
             Endpoint peer, Object request, @Nullable InvokeContext context, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
-        requireConnected(connectionOrConnect(peer), peer).sendRequest(request, callback, timeoutMillis);
+        PeerConnection connection = requireConnected(connectionOrConnect(peer), peer);
+        CompletableFuture<Boolean> allowed = permission.apply(request);
+        if (allowed.getNow(false)) {
+            connection.sendRequest(request, callback, timeoutMillis);
+            return;
+        }
+        CompletableFuture<?> unused = allowed.thenAccept(isAllowed -> {
+            try {
+                if (!isAllowed) {
+                    throw new RemotingException("the request was withheld");
+                }
+                requireConnected(connectionTo(peer), peer).sendRequest(request, callback, timeoutMillis);
+            } catch (RemotingException notSent) {
+                callback.executor().execute(() -> callback.complete(null, notSent));
+            }
+        });
     }
 
     /** Sends a one-way message if the peer is connected; otherwise connects to it for the next time. */

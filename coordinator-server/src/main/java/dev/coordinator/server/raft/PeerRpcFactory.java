@@ -41,6 +41,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
             if (options instanceof JRaftNodeOptions nodeOptions && client instanceof PeerClient peers) {
                 peers.resolveAddressesWith(nodeOptions.peerAddressResolver()::endpointOf);
                 nodeOptions.tls().ifPresent(peers::enableTls);
+                peers.checkRequestsWith(nodeOptions.permission());
                 nodeOptions.setClient(peers);
             }
         };

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Entries that this node has proposed and whose result is not known yet.
@@ -17,8 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PendingEntries {
 
+    /** Longer than the time between two ticks. */
+    private static final long REFUSED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private final Set<PendingEntry> unsettled = ConcurrentHashMap.newKeySet();
     private final FatalErrorLatch fatalErrorLatch;
+    private final AtomicLong applied = new AtomicLong();
+    private volatile long refusedUntilNanos = System.nanoTime();
 
     PendingEntries(FatalErrorLatch fatalErrorLatch) {
         this.fatalErrorLatch = fatalErrorLatch;
@@ -28,6 +35,14 @@ final class PendingEntries {
         PendingEntry pendingEntry = new PendingEntry(proposal);
         unsettled.add(pendingEntry);
         return pendingEntry;
+    }
+
+    /**
+     * A number that stays the same while entries wait or are refused as too many, and none is applied. Otherwise
+     * {@link WorkMarker#IDLE}.
+     */
+    long waiting() {
+        return unsettled.isEmpty() && System.nanoTime() - refusedUntilNanos >= 0 ? WorkMarker.IDLE : applied.get() + 1;
     }
 
     void failAll(AppendFailure failure) {
@@ -45,12 +60,17 @@ final class PendingEntries {
 
         /** The proposal; empty if it has already failed. */
         Optional<Proposal> takeProposal() {
+            applied.incrementAndGet();
+            refusedUntilNanos = System.nanoTime();
             return unsettled.remove(this) ? Optional.of(proposal) : Optional.empty();
         }
 
         void fail(AppendFailure failure) {
             if (!unsettled.remove(this)) {
                 return;
+            }
+            if (failure == AppendFailure.BUSY) {
+                refusedUntilNanos = System.nanoTime() + REFUSED_NANOS;
             }
             try {
                 proposal.failed(failure);
@@ -75,13 +95,15 @@ final class PendingEntries {
     static final class AppendFailureMapper {
 
         private static final String NOT_LEADER_MESSAGE = "Is not leader.";
+        private static final String TRANSFER_MESSAGE = "Is transferring leadership.";
         private static final String OTHER_TERM_PREFIX = "expected_term=";
 
         private AppendFailureMapper() {}
 
         static AppendFailure fromStatus(Status status) {
             return switch (status.getRaftError()) {
-                case EBUSY -> AppendFailure.BUSY;
+                case EBUSY ->
+                    TRANSFER_MESSAGE.equals(status.getErrorMsg()) ? AppendFailure.NOT_LEADER : AppendFailure.BUSY;
                 case ENODESHUTDOWN -> AppendFailure.NOT_LEADER;
                 case EPERM -> fromPermissionError(String.valueOf(status.getErrorMsg()));
                 default -> AppendFailure.OUTCOME_UNKNOWN;

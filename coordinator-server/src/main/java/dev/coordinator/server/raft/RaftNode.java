@@ -8,14 +8,19 @@ import com.alipay.sofa.jraft.core.Replicator.ReplicatorStateListener;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.common.base.Throwables;
+import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.ProgressRule;
+import dev.coordinator.server.membership.ProgressRule.StallCause;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.JRaftConfig.JRaftNodeOptions;
@@ -38,9 +43,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -72,11 +79,13 @@ public final class RaftNode implements ReplicatedLog {
     private final JRaftNodeOptions options;
     private final Node node;
     private final SnapshotTrigger snapshotTrigger;
+    private final SnapshotSendCheck snapshotSendCheck;
     private final JRaftStateMachineAdapter stateMachine;
     private final StatusSampler sampler;
     private final RaftPeerTransport peers;
     private final PeerServer server;
     private final FastFailureDetector failureDetector;
+    private final ProgressMonitor progressMonitor;
     private final int drainingTimeoutMillis;
     private volatile boolean draining;
     private volatile boolean stopping;
@@ -98,7 +107,8 @@ public final class RaftNode implements ReplicatedLog {
         self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
         pending = new PendingEntries(fatalErrorLatch);
-        storage = new VerifyingStorageFactory(fatalErrorLatch, meter);
+        storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, meter);
+        snapshotSendCheck = new SnapshotSendCheck(directory.snapshots(), consumer, this::requestSnapshot, meter);
         node = RaftServiceFactory.createRaftNode(settings.group(), self);
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
         stateMachine = new JRaftStateMachineAdapter(
@@ -118,6 +128,14 @@ public final class RaftNode implements ReplicatedLog {
                 settings.electionTimeout(),
                 this::setLeaderTimeouts,
                 executors.requests());
+        progressMonitor = new ProgressMonitor(
+                settings.electionTimeout(),
+                new MonitoredNode(),
+                Map.of(
+                        StallCause.DISK, storage::write,
+                        StallCause.APPLY, stateMachine.work()::current,
+                        StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE));
+        progressMonitor.watch(sampler.executor());
         drainingTimeoutMillis = Math.toIntExact(
                 Math.max(MIN_DRAINING_TIMEOUT_MILLIS, settings.electionTimeout().toMillis()));
         rosterHolder.setListener(() -> {
@@ -178,6 +196,17 @@ public final class RaftNode implements ReplicatedLog {
     /** Latency of the latest writes to the log. */
     public WriteLatency logWrites() {
         return storage.writes();
+    }
+
+    /**
+     * Extends the check of this node's progress, see {@link ProgressRule}.
+     *
+     * @param executors threads that every check-in needs, and whose tasks never block
+     * @param onStall receives whether this node is stalled, whenever that changes; may block
+     */
+    public void monitorProgress(List<Executor> executors, Consumer<Boolean> onStall) {
+        executors.forEach(progressMonitor::watch);
+        progressMonitor.setListener(onStall);
     }
 
     /** Whether this node waits to be added to a cluster: it was set up to join, and its log is empty. */
@@ -251,11 +280,12 @@ public final class RaftNode implements ReplicatedLog {
 
     private NodeInfo nodeInfo() {
         return new NodeInfo(
-                name,
-                directory.storageId(),
-                status().lastLogIndex(),
-                draining,
-                stateMachine.checksum().latest());
+                        name,
+                        directory.storageId(),
+                        status().lastLogIndex(),
+                        draining,
+                        stateMachine.checksum().latest())
+                .with(progressMonitor.progress());
     }
 
     /** Checksum of the entries that this node has applied, for comparison with the other nodes. */
@@ -299,7 +329,14 @@ public final class RaftNode implements ReplicatedLog {
         long applied = stateMachine.appliedIndex();
         long committed = Math.max(applied, sample.committedIndex());
         long last = Math.max(committed, sample.lastLogIndex());
-        return new LogStatus(role(leader), sample.term(), leader, applied, committed, last);
+        return new LogStatus(
+                role(leader),
+                sample.term(),
+                leader,
+                applied,
+                committed,
+                last,
+                progressMonitor.progress().stalled());
     }
 
     private RaftRole role(Optional<NodeId> leader) {
@@ -314,6 +351,11 @@ public final class RaftNode implements ReplicatedLog {
         };
     }
 
+    private boolean isLeading() {
+        State state = node.getNodeState();
+        return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
+    }
+
     private Optional<NodeId> leader() {
         return node.getNodeState() == State.STATE_LEADER
                 ? Optional.of(name)
@@ -326,6 +368,7 @@ public final class RaftNode implements ReplicatedLog {
             return;
         }
         closed = true;
+        progressMonitor.close();
         try {
             new LeadershipTransfer(node, self, currentLeader, peerAddressResolver, voterConfiguration()).run();
         } catch (InterruptedException interrupted) {
@@ -342,6 +385,7 @@ public final class RaftNode implements ReplicatedLog {
                     PeerAddressResolver.initialConfiguration(settings.members().keySet()));
         }
         options.setFsm(stateMachine);
+        options.setPermission(this::maySend);
         options.setServiceFactory(storage);
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -353,6 +397,7 @@ public final class RaftNode implements ReplicatedLog {
         peers.registerOn(server);
         listen(settings.bind());
         sampler.start();
+        progressMonitor.start();
     }
 
     /**
@@ -364,6 +409,20 @@ public final class RaftNode implements ReplicatedLog {
             node.resetElectionTimeoutMs(Math.toIntExact(checkInterval.toMillis()));
             node.getOptions().setElectionTimeoutMs(Math.toIntExact(maxSilence.toMillis()));
         }
+    }
+
+    /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
+    private CompletableFuture<Boolean> maySend(Object request) {
+        if (request instanceof InstallSnapshotRequest offer) {
+            long index = offer.getMeta().getLastIncludedIndex();
+            return CompletableFuture.supplyAsync(
+                            () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots())
+                    .exceptionally(broken -> false);
+        }
+        if (request instanceof RequestVoteRequest vote && vote.getPreVote()) {
+            return CompletableFuture.completedFuture(currentLeader.isSilentFor(progressMonitor.electionDelay()));
+        }
+        return PeerClient.ALLOWED;
     }
 
     private void initialize(StartDiagnosis diagnosis) throws RaftStartException {
@@ -458,6 +517,44 @@ public final class RaftNode implements ReplicatedLog {
     @FunctionalInterface
     private interface CloseAction {
         void close() throws IOException, InterruptedException;
+    }
+
+    /** This node as the {@link ProgressMonitor} sees it. */
+    private final class MonitoredNode implements ProgressMonitor.Subject {
+
+        @Override
+        public boolean isLeading() {
+            return RaftNode.this.isLeading();
+        }
+
+        @Override
+        public long appliedIndex() {
+            return stateMachine.appliedIndex();
+        }
+
+        @Override
+        public List<ClusterMember> otherVoters() {
+            return peerAddressResolver.votersExcept(name);
+        }
+
+        @Override
+        public void poll(ClusterMember peer, Duration timeout, Consumer<NodeInfo> callback) {
+            peers.pollNodeInfo(peer.raft(), timeout, callback);
+        }
+
+        @Override
+        public void transferTo(NodeInfo successor) {
+            currentLeader.recordContact(); // The delay of this node's next candidacy counts from here.
+            if (node.transferLeadershipTo(PeerAddressResolver.peerId(successor.node(), successor.storageId()))
+                    .isOk()) {
+                LOG.info("event=handing-over-leadership why=stalled to={}", successor.node());
+            }
+        }
+
+        @Override
+        public void halt(String why) {
+            fatalErrorLatch.raise(why, new IllegalStateException("no progress"));
+        }
     }
 
     /** Executors of one node. None may reject a task of JRaft. */

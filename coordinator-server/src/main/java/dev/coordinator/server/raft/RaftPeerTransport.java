@@ -180,6 +180,28 @@ final class RaftPeerTransport implements PeerTransport {
         }
     }
 
+    /**
+     * Like {@link #requestNodeInfo}, for a node whose threads may be blocked: the callback runs on the thread of the
+     * connection, and only with a response.
+     */
+    void pollNodeInfo(HostPort raft, Duration timeout, Consumer<NodeInfo> callback) {
+        InvokeCallback reply = (response, failure) -> {
+            if (response instanceof PeerRpcResponse received) {
+                NodeInfoProtocol.parse(received.body()).ifPresent(callback);
+            }
+        };
+        try {
+            client.invokeAsync(
+                    PeerAddressResolver.endpoint(raft),
+                    NodeInfoProtocol.request(clusterId, new byte[0]),
+                    null,
+                    reply,
+                    timeout.toMillis());
+        } catch (RemotingException notConnected) {
+            LOG.debug("event=not-told peer={} why=\"{}\"", raft, notConnected.getMessage());
+        }
+    }
+
     /** The outcome of requests in flight is unknown. */
     void close() {
         closed = true;
@@ -305,7 +327,9 @@ final class RaftPeerTransport implements PeerTransport {
         private static final String READY = "ready";
         private static final String APPLIED = "applied=";
         private static final String RULES = "rules=";
-        private static final Pattern VERSION = Pattern.compile("\\d{1,9}");
+        private static final String PROMPT = "prompt_ms=";
+        private static final String STALLED = "stalled=yes";
+        private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
         private NodeInfoProtocol() {}
 
@@ -326,6 +350,12 @@ final class RaftPeerTransport implements PeerTransport {
                     nodeInfo.draining() ? DRAINING : READY));
             nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
             fields.add(RULES + nodeInfo.newestRules());
+            nodeInfo.progress()
+                    .ifPresent(
+                            progress -> fields.add(PROMPT + progress.promptFor().toMillis()));
+            if (nodeInfo.isStalled()) {
+                fields.add(STALLED);
+            }
             return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
         }
 
@@ -339,10 +369,14 @@ final class RaftPeerTransport implements PeerTransport {
                         Long.parseLong(fields.get(2)),
                         fields.size() > 3 && fields.get(3).equals(DRAINING),
                         value(fields, APPLIED).flatMap(LogChecksum::parse),
-                        value(fields, RULES).filter(VERSION.asMatchPredicate()).stream()
+                        value(fields, RULES).filter(NUMBER.asMatchPredicate()).stream()
                                 .mapToInt(Integer::parseInt)
                                 .findFirst()
-                                .orElse(1)));
+                                .orElse(1),
+                        value(fields, PROMPT)
+                                .filter(NUMBER.asMatchPredicate())
+                                .map(millis -> new NodeInfo.NodeProgress(
+                                        Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED)))));
             } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
                 return Optional.empty();
             }

@@ -1,13 +1,17 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import dev.coordinator.server.replication.LogMetrics;
+import dev.coordinator.server.replication.ReplicatedStateMachine;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,6 +60,34 @@ final class SnapshotFiles {
                     index, Files.size(file), Files.getLastModifiedTime(file).toMillis());
         } catch (IOException unavailable) {
             LOG.warn("event=snapshot-not-measured index={}", index, unavailable);
+        }
+    }
+
+    /**
+     * Verifies all files of a snapshot, and syncs them.
+     *
+     * @param index the last entry that it must cover
+     * @throws IOException if a file is damaged, missing or unreadable
+     */
+    static void verify(Path snapshot, long index, ReplicatedStateMachine stateMachine) throws IOException {
+        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+        try {
+            if (!table.loadFromFile(
+                            snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())
+                    || !table.hasMeta()) {
+                throw new IOException("it doesn't record which entries it covers");
+            }
+        } catch (RuntimeException unreadable) {
+            throw new IOException("its list of files can't be read", unreadable);
+        }
+        SnapshotMetadata.verify(snapshot, Snapshot.JRAFT_SNAPSHOT_PREFIX + index, table.getMeta());
+        SnapshotChecksum.read(snapshot, index);
+        if (!table.listFiles().containsAll(List.of(NAME, SnapshotMetadata.NAME))
+                || !table.listFiles().stream().allMatch(name -> new File(snapshot.toFile(), name).isFile())) {
+            throw new IOException("its list of files is wrong");
+        }
+        try (InputStream state = open(snapshot)) {
+            stateMachine.verifySnapshot(state);
         }
     }
 
@@ -151,9 +183,13 @@ final class SnapshotFiles {
 
         /** @throws IOException if JRaft's metadata, {@code meta}, contradicts this file or the snapshot's name */
         static void verify(Path snapshot, SnapshotMeta meta) throws IOException {
+            verify(snapshot, name(snapshot), meta);
+        }
+
+        private static void verify(Path snapshot, String finalName, SnapshotMeta meta) throws IOException {
             String name = Snapshot.JRAFT_SNAPSHOT_PREFIX + meta.getLastIncludedIndex();
             String written = Files.readString(snapshot.resolve(NAME), StandardCharsets.ISO_8859_1);
-            if (!name.equals(name(snapshot)) || !written.equals(DurableFiles.withChecksum(lines(meta)))) {
+            if (!name.equals(finalName) || !written.equals(DurableFiles.withChecksum(lines(meta)))) {
                 throw new IOException("the snapshot " + snapshot
                         + " is damaged: its files disagree about the last entry that it covers, or about the voters");
             }

@@ -6,6 +6,7 @@ import dev.coordinator.server.cluster.NodeId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -33,6 +34,11 @@ final class StatusSampler {
     @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.
     void start() {
         executor.scheduleWithFixedDelay(this::sample, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The thread that samples. It is held up as long as the lock of the JRaft node is. */
+    Executor executor() {
+        return executor;
     }
 
     Sample latest() {

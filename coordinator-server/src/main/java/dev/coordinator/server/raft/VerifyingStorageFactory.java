@@ -10,12 +10,10 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
+import dev.coordinator.server.replication.ReplicatedStateMachine;
 import dev.coordinator.server.replication.WriteLatency;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,10 +31,14 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
 
     private final FatalErrorLatch fatalErrorLatch;
     private final WriteLatencyWindow writes;
-    private @Nullable TimedLogStorage log;
-    private volatile @Nullable RaftMetaStorage meta;
+    private final ReplicatedStateMachine stateMachine;
+    private final LogMetrics meter;
+    private volatile @Nullable TimedLogStorage log;
+    private volatile @Nullable VoteFile meta;
 
-    VerifyingStorageFactory(FatalErrorLatch fatalErrorLatch, LogMetrics meter) {
+    VerifyingStorageFactory(FatalErrorLatch fatalErrorLatch, ReplicatedStateMachine stateMachine, LogMetrics meter) {
+        this.stateMachine = stateMachine;
+        this.meter = meter;
         this.fatalErrorLatch = fatalErrorLatch;
         writes = new WriteLatencyWindow(System::nanoTime, meter);
     }
@@ -68,7 +70,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
             throw new IllegalStateException("there is a log, but its term and vote are missing in " + uri + "; "
                     + DataDirectory.replacementAdvice());
         }
-        RaftMetaStorage created = VoteFile.open(Path.of(uri));
+        VoteFile created = VoteFile.open(Path.of(uri));
         meta = created;
         return created;
     }
@@ -88,12 +90,23 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
                         missing.getMessage() + "; " + DataDirectory.replacementAdvice(), missing);
             }
         }
-        return new FullDiskSnapshotStorage(options);
+        return new VerifyingSnapshotStorage(options, stateMachine, meter);
     }
 
     /** Latency of the latest writes to the log. */
     WriteLatency writes() {
         return writes.summary();
+    }
+
+    /** Number of the write in progress, of term and vote or else of the log; see {@link WorkMarker}. */
+    long write() {
+        VoteFile vote = meta;
+        TimedLogStorage entries = log;
+        if (vote == null || entries == null) {
+            return WorkMarker.IDLE;
+        }
+        long voteWrite = vote.work().current();
+        return voteWrite == WorkMarker.IDLE ? entries.work().current() : -voteWrite;
     }
 
     /** The highest known term; 0 if there is none yet. */
@@ -134,31 +147,5 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
                     new IllegalStateException(entry == null ? "not an entry" : "wrong checksum at " + entry.getId()));
         }
         return entry;
-    }
-
-    /**
-     * JRaft's snapshot storage, for disks that may be full.
-     *
-     * <p>JRaft stops the node if it can't create a directory for a snapshot. Here the attempt continues, and fails when
-     * the state is written into that directory.
-     */
-    static final class FullDiskSnapshotStorage extends LocalSnapshotStorage {
-
-        private final Path folder;
-        private final RaftOptions options;
-
-        FullDiskSnapshotStorage(NodeOptions options) {
-            super(options.getSnapshotUri(), options.getSnapshotTempUri(), options.getRaftOptions());
-            this.folder = Path.of(options.getSnapshotUri());
-            this.options = options.getRaftOptions();
-        }
-
-        @Override
-        public SnapshotWriter create() {
-            SnapshotWriter made = super.create();
-            return made == null
-                    ? new LocalSnapshotWriter(folder.resolve("not-made").toString(), this, options)
-                    : made;
-        }
     }
 }

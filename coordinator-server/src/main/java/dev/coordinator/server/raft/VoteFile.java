@@ -29,6 +29,7 @@ final class VoteFile implements RaftMetaStorage {
     private static final Pattern LINES = Pattern.compile("term=(\\d{1,18})\nvote=(.+)\n");
 
     private final Path file;
+    private final WorkMarker work = new WorkMarker();
     private volatile long term;
     private PeerId vote = PeerId.emptyPeer();
     private @Nullable NodeImpl node;
@@ -107,6 +108,7 @@ final class VoteFile implements RaftMetaStorage {
         term = newTerm;
         vote = peer;
         String lines = "term=" + newTerm + "\nvote=" + peer + "\n";
+        work.begin();
         try {
             DurableFiles.writeText(file, lines);
             return true;
@@ -117,6 +119,13 @@ final class VoteFile implements RaftMetaStorage {
                         ErrorType.ERROR_TYPE_META, RaftError.EIO, "%s can't be written: %s", file, refused));
             }
             return false;
+        } finally {
+            work.end();
         }
+    }
+
+    /** The write in progress. */
+    WorkMarker work() {
+        return work;
     }
 }

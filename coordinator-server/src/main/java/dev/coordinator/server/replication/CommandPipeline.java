@@ -70,6 +70,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     /** Forwarded batches without a response, with the time at which each request was sent. */
     private final Map<ForwardedBatch, Long> forwardedBatches = new LinkedHashMap<>();
 
+    /** Read without the lock, which the blocked thread may hold. */
+    private volatile boolean stalled;
+
     private long queuedSinceNanos;
     private ClusterTime lastAppliedTime = ClusterTime.ZERO;
     private LeaderRoute leaderRoute = LeaderRoute.UNKNOWN;
@@ -118,6 +121,10 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     @Override
     public void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback commandCallback) {
         PendingCommand pendingCommand = PendingCommand.of(quotaKey, command, commandCallback);
+        if (stalled) {
+            pendingCommand.failed(CommandFailure.NODE_STALLED);
+            return;
+        }
         boolean admitted;
         synchronized (lock) {
             admitted = commandQueue.hasRoomFor(pendingCommand);
@@ -194,6 +201,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      * decides, because a renewal of a primary must not be rejected on account of a read in the same batch.
      */
     ForwardStatus acceptForwarded(List<PendingCommand> batch, boolean urgent) {
+        if (stalled) {
+            return ForwardStatus.NOT_LEADING; // It hands over, but its apply thread may never report that.
+        }
         synchronized (lock) {
             if (!(leaderRoute instanceof LeaderRoute.Local)) {
                 return ForwardStatus.NOT_LEADING;
@@ -212,6 +222,39 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             queuedSinceNanos = monotonicNanos.getAsLong();
         }
         commandQueue.add(pendingCommand, urgent);
+    }
+
+    /**
+     * Sets whether this node is stalled. Then it rejects all commands, and fails those that wait for it, so that their
+     * callers continue at another node.
+     */
+    public void setStalled(boolean isStalled) {
+        stalled = isStalled;
+        if (!isStalled) {
+            return;
+        }
+        List<PendingCommand> queued;
+        List<InFlightBatch> appended;
+        synchronized (lock) {
+            queued = commandQueue.takeAll();
+            commandQueue.release(queued);
+            appended = leaderRoute instanceof LeaderRoute.Local local
+                    ? local.inFlightBatches().all()
+                    : List.of();
+        }
+        queued.forEach(pendingCommand -> pendingCommand.failed(CommandFailure.NODE_STALLED));
+        appended.forEach(batch -> batch.failed(CommandFailure.OUTCOME_UNKNOWN));
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    /** Whether this node leads or forwards to a leader. */
+    boolean knowsLeader() {
+        synchronized (lock) {
+            return !(leaderRoute instanceof LeaderRoute.NoLeader);
+        }
     }
 
     /** The first entry of a leader is a tick. */

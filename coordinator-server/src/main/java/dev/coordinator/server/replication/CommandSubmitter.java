@@ -56,6 +56,8 @@ public interface CommandSubmitter {
         NO_LEADER(true),
         /** The queue is full. Nothing was appended; a retry is safe. */
         OVERLOADED(true),
+        /** This node makes no progress. Nothing was appended; a retry at another node is safe. */
+        NODE_STALLED(true),
         /** The command may have been appended, and may still be applied. */
         OUTCOME_UNKNOWN(false);
 

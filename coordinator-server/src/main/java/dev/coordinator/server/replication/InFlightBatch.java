@@ -16,6 +16,7 @@ import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Batch that was appended to the log and has not been applied yet. */
 final class InFlightBatch implements Proposal {
@@ -26,6 +27,9 @@ final class InFlightBatch implements Proposal {
     private final List<PendingCommand> commands;
     private final SystemUpdates systemUpdates;
     private final long closedNanos;
+    /** A stalled node fails its batches, and may apply them later. */
+    private final AtomicBoolean answered = new AtomicBoolean();
+
     private long committedNanos;
 
     /**
@@ -86,6 +90,9 @@ final class InFlightBatch implements Proposal {
 
     /** Passes the results to the callers. */
     void completed(AppliedEntry entry) {
+        if (answered.getAndSet(true)) {
+            return;
+        }
         List<CommandResult> commandResults = entry.commandResults();
         for (int i = 0; i < commandResults.size(); i++) {
             commands.get(i).completed(entry.index(), commandResults.get(i));
@@ -94,6 +101,9 @@ final class InFlightBatch implements Proposal {
     }
 
     void failed(CommandFailure commandFailure) {
+        if (answered.getAndSet(true)) {
+            return;
+        }
         commands.forEach(each -> each.failed(commandFailure));
         systemUpdates.callback().failed(commandFailure);
     }

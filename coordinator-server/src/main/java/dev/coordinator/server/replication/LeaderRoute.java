@@ -3,6 +3,7 @@ package dev.coordinator.server.replication;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -99,6 +100,10 @@ sealed interface LeaderRoute {
 
         private final Set<InFlightBatch> batches = new LinkedHashSet<>();
         private int oldestBatchChecks;
+
+        List<InFlightBatch> all() {
+            return List.copyOf(batches);
+        }
 
         void add(InFlightBatch batch) {
             batches.add(batch);

@@ -50,6 +50,9 @@ public interface LogMetrics extends RenewalListener {
     /** A snapshot could not be written. The log keeps the entries that it would have replaced. */
     default void snapshotFailed() {}
 
+    /** A snapshot was damaged: this node's own before it was sent, or a received one. */
+    default void snapshotDamaged() {}
+
     /**
      * The latest snapshot on the disk: just taken, received from the leader, or found at startup.
      *

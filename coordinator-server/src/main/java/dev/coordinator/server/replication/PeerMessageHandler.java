@@ -156,6 +156,7 @@ final class PeerMessageHandler {
         private int remaining;
         private int notAppended;
         private boolean unknown;
+        private boolean overloaded;
         private long logIndex;
 
         ResultCollector(int size, boolean acceptsParts, PeerTransport.PeerResponder response) {
@@ -188,6 +189,7 @@ final class PeerMessageHandler {
         private synchronized void failed(CommandFailure commandFailure) {
             if (commandFailure.isRetrySafe()) {
                 notAppended++;
+                overloaded |= commandFailure == CommandFailure.OVERLOADED;
             } else {
                 unknown = true;
             }
@@ -202,6 +204,8 @@ final class PeerMessageHandler {
             }
             if (unknown || (notAppended > 0 && notAppended < commandResults.size())) {
                 response.send(ForwardResponseCodec.encode(new ForwardResponse.Unknown()));
+            } else if (overloaded) {
+                response.send(ForwardResponseCodec.encode(new ForwardResponse.Overloaded()));
             } else if (notAppended > 0) {
                 response.send(ForwardResponseCodec.encode(new ForwardResponse.NotLeading()));
             } else if (commandResults.size() > MAX_RESULTS_ENCODED_INLINE) {

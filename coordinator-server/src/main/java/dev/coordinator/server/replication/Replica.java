@@ -1,11 +1,13 @@
 package dev.coordinator.server.replication;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.IncrementalSnapshot;
 import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.outbox.Outbox;
@@ -14,6 +16,7 @@ import dev.coordinator.server.replication.ReplicaListener.Leadership;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
+import dev.coordinator.server.replication.StateReader.StateCopy;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
@@ -22,8 +25,10 @@ import dev.coordinator.server.signing.PublicKeyHolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -42,9 +47,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replica implements ReplicatedStateMachine {
 
+    /** Bounds how long the log waits for a copy: a fraction of a millisecond, or as long as one large pool takes. */
+    private static final int INSTANCES_PER_TURN = 200;
+
+    private static final byte[] NOT_ENCODED = {};
+    private static final Duration LOCK_WAIT = Duration.ofMillis(500);
+    private static final Duration STALLED_LOCK_WAIT = Duration.ofMillis(20);
+
     /** Fair, because otherwise a flood of reads would keep the lock among themselves and delay the log. */
     private final Lock stateLock = new ReentrantLock(true);
 
+    private final CommandPipeline commandPipeline;
     private final RosterHolder rosterHolder;
     private final Outbox outbox;
     private final PublicKeyHolder keys;
@@ -67,6 +80,7 @@ public final class Replica implements ReplicatedStateMachine {
             RosterHolder rosterHolder,
             Outbox outbox,
             PublicKeyHolder keys) {
+        this.commandPipeline = commandPipeline;
         this.rosterHolder = rosterHolder;
         this.outbox = outbox;
         this.keys = keys;
@@ -160,6 +174,41 @@ public final class Replica implements ReplicatedStateMachine {
                 listener -> listener.stateReplaced(index, restored.state().time()));
     }
 
+    @Override
+    public void verifySnapshot(InputStream snapshot) throws IOException {
+        SnapshotCodec.verify(snapshot);
+    }
+
+    @Override
+    public void requestEntry() {
+        commandPipeline.appendTick();
+    }
+
+    /** Copies the whole state, and takes the lock for a few pools at a time. */
+    StateCopy copy() {
+        List<PoolSnapshot> copies = new ArrayList<>();
+        // Each pool passes here once and under the lock: in its turn, or before it changes.
+        QueryResult<IncrementalSnapshot> begun = query(state -> state.beginSnapshot(pool -> {
+            copies.add(pool);
+            return NOT_ENCODED;
+        }));
+        IncrementalSnapshot pools = begun.result();
+        try {
+            for (int taken = 0; taken < pools.pools(); ) {
+                taken += query(state -> pools.next(INSTANCES_PER_TURN).size()).result();
+            }
+        } finally {
+            stateLock.lock();
+            try {
+                pools.close();
+            } finally {
+                stateLock.unlock();
+            }
+        }
+        copies.sort(Comparator.comparing(PoolSnapshot::name));
+        return new StateCopy(begun.logIndex(), pools.header().with(copies));
+    }
+
     /** Runs a query on the current state. */
     <T> QueryResult<T> query(Function<LeaseStateMachine, T> query) {
         stateLock.lock();
@@ -168,6 +217,25 @@ public final class Replica implements ReplicatedStateMachine {
         } finally {
             stateLock.unlock();
         }
+    }
+
+    /** Like {@link #query}; empty if this node is stalled and its apply thread keeps the state locked. */
+    <T> Optional<QueryResult<T>> queryUnlessStalled(Function<LeaseStateMachine, T> query) {
+        while (!Uninterruptibles.tryLockUninterruptibly(
+                stateLock, commandPipeline.isStalled() ? STALLED_LOCK_WAIT : LOCK_WAIT)) {
+            if (commandPipeline.isStalled()) {
+                return Optional.empty();
+            }
+        }
+        try {
+            return Optional.of(query(query));
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    boolean knowsLeader() {
+        return commandPipeline.knowsLeader();
     }
 
     AppliedIndex appliedIndex() {
@@ -196,9 +264,6 @@ public final class Replica implements ReplicatedStateMachine {
 
     /** Snapshot of the state that is written while the log continues: takes the lock for a few pools at a time. */
     static final class ReplicaSnapshotSource implements SnapshotSource {
-
-        /** Bounds how long the log waits: a fraction of a millisecond, or as long as one large pool takes. */
-        private static final int INSTANCES_PER_TURN = 200;
 
         private final Lock stateLock;
         private final IncrementalSnapshot pools;

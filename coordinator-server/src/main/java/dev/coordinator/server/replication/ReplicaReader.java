@@ -7,8 +7,10 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.Replica.AppliedIndex;
+import dev.coordinator.server.replication.StateReader.StateCopy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,16 +59,26 @@ public final class ReplicaReader implements StateReader {
         }
     }
 
+    @Override
+    public StateCopy copyState() {
+        return replica.copy();
+    }
+
     /** If the query throws, the read fails. A query changes nothing, so there is nothing to undo. */
     private <T> void read(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
-        Replica.QueryResult<T> queryResult;
+        Optional<Replica.QueryResult<T>> found;
         try {
-            queryResult = replica.query(query);
+            found = replica.queryUnlessStalled(query);
         } catch (RuntimeException e) {
             LOG.error("event=query-failed", e);
             readCallback.failed(CommandFailure.OVERLOADED);
             return;
         }
+        if (found.isEmpty()) {
+            readCallback.failed(CommandFailure.NODE_STALLED);
+            return;
+        }
+        Replica.QueryResult<T> queryResult = found.get();
         if (queryResult.logIndex() == 0) {
             // Nothing was applied since startup. The stored log may hold more, so an empty result would be wrong.
             readCallback.failed(CommandFailure.NO_LEADER);
@@ -77,6 +89,7 @@ public final class ReplicaReader implements StateReader {
 
     @Override
     public <T> void readLinearizable(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
+        long beganNanos = monotonicNanos.getAsLong();
         barriers.await(new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
@@ -87,9 +100,15 @@ public final class ReplicaReader implements StateReader {
             public void failed(CommandFailure commandFailure) {
                 // A barrier changes nothing, so a read can be repeated even when the outcome of the barrier is unknown.
                 readCallback.failed(
-                        commandFailure == CommandFailure.OUTCOME_UNKNOWN ? CommandFailure.NO_LEADER : commandFailure);
+                        commandFailure == CommandFailure.OUTCOME_UNKNOWN ? whyUnanswered(beganNanos) : commandFailure);
             }
         });
+    }
+
+    /** A leader that is still known after the time for a response is busy. Before that, it was lost. */
+    private CommandFailure whyUnanswered(long beganNanos) {
+        boolean timedOut = monotonicNanos.getAsLong() - beganNanos >= CommandPipeline.FORWARD_TIMEOUT.toNanos();
+        return timedOut && replica.knowsLeader() ? CommandFailure.OVERLOADED : CommandFailure.NO_LEADER;
     }
 
     private <T> void awaitAndRead(long logIndex, Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
@@ -102,7 +121,7 @@ public final class ReplicaReader implements StateReader {
 
             @Override
             public void timedOut() {
-                readCallback.failed(CommandFailure.NO_LEADER);
+                readCallback.failed(replica.knowsLeader() ? CommandFailure.NODE_STALLED : CommandFailure.NO_LEADER);
             }
         });
     }

@@ -86,6 +86,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * @param appliedIndex the last entry applied here
      * @param committedIndex the last entry known here to be committed
      * @param lastLogIndex the last entry stored here
+     * @param stalled whether this node makes no progress while others do
      */
     record LogStatus(
             RaftRole role,
@@ -93,7 +94,19 @@ public interface ReplicatedLog extends AutoCloseable {
             Optional<NodeId> leader,
             long appliedIndex,
             long committedIndex,
-            long lastLogIndex) {
+            long lastLogIndex,
+            boolean stalled) {
+
+        /** Status of a node that is not stalled. */
+        public LogStatus(
+                RaftRole role,
+                long term,
+                Optional<NodeId> leader,
+                long appliedIndex,
+                long committedIndex,
+                long lastLogIndex) {
+            this(role, term, leader, appliedIndex, committedIndex, lastLogIndex, false);
+        }
 
         /** Status before anything is known. */
         public static final LogStatus UNKNOWN = new LogStatus(RaftRole.CANDIDATE, 0, Optional.empty(), 0, 0, 0);

@@ -43,6 +43,16 @@ public interface ReplicatedStateMachine {
      */
     void installSnapshot(long index, InputStream snapshot) throws IOException;
 
+    /**
+     * Verifies the checksum of a snapshot. Called on any thread, and may block.
+     *
+     * @throws IOException if the snapshot cannot be read or is damaged
+     */
+    void verifySnapshot(InputStream snapshot) throws IOException;
+
+    /** Appends an entry without commands if this node leads, because a new snapshot needs one. Called on any thread. */
+    void requestEntry();
+
     /** State as of one log entry, to be written outside the apply thread while the log continues. */
     @FunctionalInterface
     public interface SnapshotSource extends AutoCloseable {

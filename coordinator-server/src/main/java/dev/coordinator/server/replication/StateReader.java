@@ -1,10 +1,11 @@
 package dev.coordinator.server.replication;
 
 import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.function.Function;
 
-/** Reader of this node's state. Safe for use by any thread; never blocks. */
+/** Reader of this node's state. Safe for use by any thread; only {@link #copyState} blocks. */
 public interface StateReader {
 
     /** Runs a query that sees every result returned before this call. Needs a quorum. */
@@ -15,6 +16,14 @@ public interface StateReader {
      * applied something since startup.
      */
     <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback);
+
+    /**
+     * Copies the whole state that this node has applied, while the log continues. Blocks until the copy is complete.
+     */
+    StateCopy copyState();
+
+    /** The state after one log entry. */
+    record StateCopy(long logIndex, StateSnapshot snapshot) {}
 
     /** Callback for the result of a read. Exactly one method is called, once, on any thread. */
     interface ReadCallback<T> {

@@ -108,13 +108,18 @@ public final class WatchHub implements AutoCloseable {
         return watches.get();
     }
 
-    /** Ends all watches and notifies the watchers. Later changes are ignored. */
-    @Override
-    public void close() {
+    /** Ends all watches and notifies the watchers. */
+    public void endWatches() {
         execute(() -> subscriptions.all().forEach(each -> {
             remove(each);
             each.close();
         }));
+    }
+
+    /** Like {@link #endWatches}; later changes are ignored. */
+    @Override
+    public void close() {
+        endWatches();
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) {

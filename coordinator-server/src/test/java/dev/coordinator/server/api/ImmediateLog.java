@@ -137,6 +137,11 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
         read(own, query, readCallback);
     }
 
+    @Override
+    public synchronized StateCopy copyState() {
+        return new StateCopy(index, machine.snapshot());
+    }
+
     private <T> void read(LeaseStateMachine which, Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
         T result;
         long at;

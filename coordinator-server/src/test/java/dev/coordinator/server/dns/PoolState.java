@@ -13,6 +13,7 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.StateCopy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -66,5 +67,10 @@ final class PoolState implements StateReader {
     @Override
     public <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
         throw new UnsupportedOperationException("an old state may name an old primary");
+    }
+
+    @Override
+    public StateCopy copyState() {
+        return new StateCopy(1, machine.snapshot());
     }
 }

@@ -71,6 +71,7 @@ final class ExportedMetrics {
                         List.of("w"),
                         () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true, Optional.empty())));
         metricsRegistry.webhooks().attemptEnded(new WebhookName("w"), AttemptOutcome.DELIVERED, 1);
+        metricsRegistry.registerStalls(() -> false, () -> 0);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),
                 () -> new NodeStatus(

@@ -22,7 +22,11 @@ final class AppendFailureMapperTest {
     @Test
     void fullLogIsBusy() {
         assertThat(of(RaftError.EBUSY, "Node is busy, has too many tasks")).isEqualTo(AppendFailure.BUSY);
-        assertThat(of(RaftError.EBUSY, "Is transferring leadership.")).isEqualTo(AppendFailure.BUSY);
+    }
+
+    @Test
+    void leaderThatHandsOverIsNotOverloaded() {
+        assertThat(of(RaftError.EBUSY, "Is transferring leadership.")).isEqualTo(AppendFailure.NOT_LEADER);
     }
 
     @Test

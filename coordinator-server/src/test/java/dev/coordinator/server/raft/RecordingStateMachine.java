@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Minimal state machine that keeps every entry in order. The entry {@value #POISON} can't be applied. */
 final class RecordingStateMachine implements ReplicatedStateMachine {
@@ -18,6 +20,10 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
 
     private final List<String> entries = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
+    private final AtomicInteger requestedEntries = new AtomicInteger();
+    private final AtomicInteger damagedSnapshots = new AtomicInteger();
+    private volatile boolean verifies = true;
+    private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
     private long lastIndex;
     private Optional<Term> leading = Optional.empty();
 
@@ -34,7 +40,12 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     }
 
     @Override
-    public synchronized void apply(long index, byte[] entry, Optional<Proposal> proposal) {
+    public void apply(long index, byte[] entry, Optional<Proposal> proposal) {
+        mayApply.join();
+        record(index, entry, proposal);
+    }
+
+    private synchronized void record(long index, byte[] entry, Optional<Proposal> proposal) {
         if (index <= lastIndex) {
             throw new IllegalStateException("entry " + index + " after " + lastIndex);
         }
@@ -59,6 +70,42 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
         new String(snapshot.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(entries::add);
         lastIndex = index;
         events.add("installed");
+    }
+
+    /** No entry contains a zero byte. */
+    @Override
+    public void verifySnapshot(InputStream snapshot) throws IOException {
+        if (new String(snapshot.readAllBytes(), StandardCharsets.UTF_8).indexOf(0) >= 0 && verifies) {
+            damagedSnapshots.incrementAndGet();
+            throw new IOException("a zero byte");
+        }
+    }
+
+    @Override
+    public void requestEntry() {
+        requestedEntries.incrementAndGet();
+    }
+
+    int damagedSnapshots() {
+        return damagedSnapshots.get();
+    }
+
+    /** Blocks the apply thread at the next entry, until {@link #unblock}. */
+    void block() {
+        mayApply = new CompletableFuture<>();
+    }
+
+    void unblock() {
+        mayApply.complete(true);
+    }
+
+    int requestedEntries() {
+        return requestedEntries.get();
+    }
+
+    /** Sets whether damage is noticed. The leaders of older releases don't look. */
+    void setVerifying(boolean isVerifying) {
+        verifies = isVerifying;
     }
 
     synchronized List<String> entries() {

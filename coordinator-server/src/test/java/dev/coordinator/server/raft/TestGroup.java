@@ -158,6 +158,7 @@ final class TestGroup implements AutoCloseable {
     void stop(NodeId node) {
         RaftNode leaving = running.remove(node);
         if (leaving != null) {
+            stateMachine(node).unblock();
             leaving.close();
         }
     }

@@ -519,4 +519,24 @@ final class CommandPipelineTest {
             run.run();
         }
     }
+
+    @Test
+    void stalledNodeFailsEveryCommandOnceAndContinuesAfterwards() {
+        PipelineFixture node = PipelineFixture.leading();
+        RecordingCommandCallback appended = node.barrier();
+        RecordingCommandCallback queued = node.barrier();
+
+        node.commandPipeline.setStalled(true);
+        RecordingCommandCallback rejected = node.barrier();
+        node.log.commitAll(node.replica);
+        node.commandPipeline.setStalled(false);
+        RecordingCommandCallback later = node.barrier();
+        node.log.commitAll(node.replica);
+
+        assertThat(appended.calls).containsExactly(CommandFailure.OUTCOME_UNKNOWN);
+        assertThat(queued.calls).containsExactly(CommandFailure.NODE_STALLED);
+        assertThat(rejected.calls).containsExactly(CommandFailure.NODE_STALLED);
+        assertThat(later.calls).containsExactly(CommandResult.BARRIER_PASSED);
+        assertThat(node.commandPipeline.pendingCommands()).isZero();
+    }
 }

@@ -109,6 +109,17 @@ final class PeerMessageHandlerTest {
     }
 
     @Test
+    void leaderWithABusyLogIsOverloadedAndStillTheLeader() {
+        PipelineFixture pipelineFixture = PipelineFixture.leading();
+        List<byte[]> responses = pipelineFixture.peers.ask(FakePeers.passedOn(List.of(BARRIER, BARRIER)));
+
+        pipelineFixture.log.fail(AppendFailure.BUSY);
+        pipelineFixture.callbackExecutor.drain();
+
+        assertThat(ForwardResponseCodec.decode(responses.get(0))).isEqualTo(new ForwardResponse.Overloaded());
+    }
+
+    @Test
     void partlyDecidedBatchHasAnUnknownOutcomeAsAWhole() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         List<Command> many = Collections.nCopies(CommandQueue.MAX_BATCH_COMMANDS + 1, BARRIER);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.Replica.AppliedIndex;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
@@ -12,8 +13,12 @@ import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,7 +85,7 @@ final class ReplicaReaderTest {
         follower.clock.advanceMillis(1);
         reads.tick();
 
-        assertThat(read.calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(read.calls).containsExactly(CommandFailure.NODE_STALLED);
         PipelineFixture leader = PipelineFixture.leading();
         follower.replica.apply(1, leader.log.committed().get(0), Optional.empty());
         queryExecutor.drain();
@@ -103,6 +108,61 @@ final class ReplicaReaderTest {
 
         assertThat(read.calls).containsExactly(0);
         assertThat(read.logIndex).isEqualTo(7);
+    }
+
+    @Test
+    void leaderThatDoesNotRespondInTimeIsOverloaded() {
+        PipelineFixture follower = PipelineFixture.following();
+        follower.log.follows("leader", 1);
+        Read read = new Read();
+        reads(follower).readLinearizable(LeaseStateMachine::pools, read);
+
+        follower.clock.advanceMillis(CommandPipeline.FORWARD_TIMEOUT.toMillis());
+        follower.peers.sent.remove().reply.outcomeUnknown();
+        follower.callbackExecutor.drain();
+
+        assertThat(read.calls).containsExactly(CommandFailure.OVERLOADED);
+    }
+
+    @Test
+    void stalledNodeServesStaleReadsUnlessItsStateIsLocked() {
+        PipelineFixture node = PipelineFixture.leading();
+        node.commandPipeline.setStalled(true);
+        Read free = new Read();
+        Read locked = new Read();
+
+        reads(node).readStale(LeaseStateMachine::pools, free);
+        queryExecutor.drain();
+        reads(node).readStale(LeaseStateMachine::pools, locked);
+        node.replica.query(state -> CompletableFuture.runAsync(queryExecutor::drain)
+                .thenApply(done -> true)
+                .join());
+
+        assertThat(free.calls).containsExactly(0);
+        assertThat(locked.calls).containsExactly(CommandFailure.NODE_STALLED);
+    }
+
+    /** Entries are applied between the turns of the copy, also to pools that it has not reached. */
+    @Test
+    void copyIsTheStateAfterOneEntryWhileTheLogContinues() {
+        PipelineFixture node = PipelineFixture.leading();
+        IntStream.range(0, 5_000).forEach(pool -> node.submit(PipelineFixture.checkIn("p" + pool, "a")));
+        node.log.commitAll(node.replica);
+        Map<Long, Integer> hashes = new HashMap<>();
+
+        CompletableFuture<StateReader.StateCopy> copying = CompletableFuture.supplyAsync(reads(node)::copyState);
+        for (int i = 0; i < 20; i++) {
+            Replica.QueryResult<StateSnapshot> state = node.replica.query(LeaseStateMachine::snapshot);
+            hashes.put(state.logIndex(), state.result().hashCode());
+            node.submit(PipelineFixture.checkIn("p" + (999 - i), "b"));
+            node.log.commit(node.replica);
+        }
+        StateReader.StateCopy copy = copying.join();
+        Replica.QueryResult<StateSnapshot> last = node.replica.query(LeaseStateMachine::snapshot);
+        hashes.put(last.logIndex(), last.result().hashCode());
+
+        assertThat(hashes).containsEntry(copy.logIndex(), copy.snapshot().hashCode());
+        assertThat(reads(node).copyState().snapshot()).isEqualTo(last.result());
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -151,6 +152,28 @@ public final class SnapshotCodec {
                 restoredSnapshot.nodes(),
                 restoredSnapshot.outbox(),
                 restoredSnapshot.keys());
+    }
+
+    /**
+     * Verifies the checksum without decoding, so it needs no memory and accepts the formats of later releases.
+     *
+     * @throws IOException if the stream fails, or the snapshot is damaged
+     */
+    public static void verify(InputStream in) throws IOException {
+        CRC32C checksum = new CRC32C();
+        // Begins with the last bytes read, which may be the stored checksum.
+        byte[] buffer = new byte[Long.BYTES + MAX_BUFFER_BYTES];
+        long length = in.readNBytes(buffer, 0, Long.BYTES);
+        for (int read = in.read(buffer, Long.BYTES, MAX_BUFFER_BYTES);
+                read >= 0;
+                read = in.read(buffer, Long.BYTES, MAX_BUFFER_BYTES)) {
+            checksum.update(buffer, 0, read);
+            System.arraycopy(buffer, read, buffer, 0, Long.BYTES);
+            length += read;
+        }
+        if (length < MAGIC.length + Long.BYTES || ByteBuffer.wrap(buffer).getLong() != checksum.getValue()) {
+            throw new IOException("the checksum of the state does not match");
+        }
     }
 
     /** A snapshot that was read, with the state in a form that the reader chooses. */

@@ -2,6 +2,7 @@ package dev.coordinator.server.replication.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -54,6 +55,20 @@ final class DamagedBytesTest {
                 damaged[at] ^= (byte) change;
 
                 assertRejected(damaged, "byte %d changed by %d".formatted(at, change));
+            }
+        }
+    }
+
+    @Test
+    void verificationFindsEveryChangedByteAndTruncation() throws IOException {
+        SnapshotCodec.verify(new ByteArrayInputStream(snapshot));
+        for (int at = 0; at < snapshot.length; at++) {
+            byte[] changed = snapshot.clone();
+            changed[at] ^= 1;
+            for (byte[] damaged : List.of(changed, Arrays.copyOf(snapshot, at), new byte[at])) {
+                assertThatIOException()
+                        .as("byte %d", at)
+                        .isThrownBy(() -> SnapshotCodec.verify(new ByteArrayInputStream(damaged)));
             }
         }
     }

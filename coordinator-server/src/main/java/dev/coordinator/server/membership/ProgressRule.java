@@ -1,0 +1,217 @@
+package dev.coordinator.server.membership;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Rule for a node that makes no progress. Pure: it has no clock, thread or I/O, and is used by one thread.
+ *
+ * <p>A node is <i>stalled</i> if slow work has held it up for the {@linkplain #limit limit}, and other nodes are known
+ * to do better. A stalled node serves no clients. If it leads, it hands over; if that fails, it stops. The comparison
+ * with the others keeps a cause that affects all nodes from moving the leader or stopping any node.
+ *
+ * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes.
+ */
+public final class ProgressRule {
+
+    /** Interval of the calls of {@link #check}. */
+    public static final Duration PERIOD = Duration.ofMillis(100);
+
+    private static final Duration MIN_LIMIT = Duration.ofSeconds(2);
+
+    /** Both the time for which a healthy node has had no slow work, and for which a stalled one yields in elections. */
+    private static final int LIMITS_REMEMBERED = 15;
+
+    /** Healthy nodes need up to three election timeouts. */
+    private static final int TIMEOUTS_YIELDED = 5;
+
+    private static final long MAX_PROMPT_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    private final long limitNanos;
+    private final long yieldNanos;
+    private final Map<StallCause, StallMeter> meters = new EnumMap<>(StallCause.class);
+    private Optional<StallCause> stalledBy = Optional.empty();
+    private long promptNanos = MAX_PROMPT_NANOS;
+    private long sinceStalledNanos = MAX_PROMPT_NANOS;
+    private long handingOverNanos;
+
+    /** What can hold a node up, in the order in which one is named: each can also cause those after it. */
+    public enum StallCause {
+        /** A write of log entries, or of term and vote. */
+        DISK,
+        /** Garbage collection in a full heap. */
+        MEMORY,
+        /** The apply thread. */
+        APPLY,
+        /** Another thread that every check-in needs. */
+        THREADS,
+        /** The leader's entries are not applied, for whatever reason. */
+        COMMIT
+    }
+
+    /**
+     * What a node observes at one check.
+     *
+     * @param elapsedNanos since the last check, by the clock
+     * @param collectingNanos how much of that was garbage collection in a full heap
+     * @param work by cause, a number for the work in progress; the same number again means that it has not ended
+     * @param leading also while a hand-over is in progress
+     * @param otherVoters number of voters besides this node
+     * @param peers those of them that have reported lately and have the log
+     */
+    public record ProgressSample(
+            long elapsedNanos,
+            long collectingNanos,
+            Map<StallCause, Long> work,
+            boolean leading,
+            int otherVoters,
+            List<NodeInfo> peers) {}
+
+    /** What the node must do about its leadership. */
+    public sealed interface ProgressVerdict {
+
+        /** Nothing. */
+        record Carry() implements ProgressVerdict {}
+
+        /** Transfer it. */
+        record HandOver(NodeInfo successor) implements ProgressVerdict {}
+
+        /** End the process, so that the others elect a leader. */
+        record Halt() implements ProgressVerdict {}
+    }
+
+    public ProgressRule(Duration electionTimeout) {
+        limitNanos = limit(electionTimeout).toNanos();
+        yieldNanos = electionTimeout.multipliedBy(TIMEOUTS_YIELDED).toNanos();
+        for (StallCause cause : StallCause.values()) {
+            // Slow commits may be due to the network, and would be slow for any leader. They don't add up.
+            meters.put(cause, new StallMeter(limitNanos / 4, cause == StallCause.COMMIT ? 0 : 2 * limitNanos));
+        }
+    }
+
+    /** How long a node may be held up. The election timeout is the operator's bound for disks and round trips. */
+    public static Duration limit(Duration electionTimeout) {
+        return Comparators.max(MIN_LIMIT, electionTimeout.multipliedBy(3));
+    }
+
+    /** Takes the next observation, and decides. */
+    public ProgressVerdict check(ProgressSample seen) {
+        long elapsed = Math.min(seen.elapsedNanos(), 2 * PERIOD.toNanos() + seen.collectingNanos());
+        meters.forEach((cause, meter) -> {
+            Long work = seen.work().get(cause);
+            meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), elapsed);
+        });
+        List<NodeInfo> healthy =
+                promptFor(stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos, seen);
+        stalledBy =
+                overLimit().filter(cause -> (stalledBy.isPresent() || isSlow()) && canContinue(cause, healthy, seen));
+
+        boolean isPrompt = stalledBy.isEmpty() && own().noneMatch(StallMeter::isSlow);
+        promptNanos = isPrompt ? Math.min(MAX_PROMPT_NANOS, promptNanos + elapsed) : 0;
+        sinceStalledNanos = stalledBy.isEmpty() ? Math.min(MAX_PROMPT_NANOS, sinceStalledNanos + elapsed) : 0;
+        if (stalledBy.isEmpty() || !seen.leading()) {
+            handingOverNanos = 0;
+            return new ProgressVerdict.Carry();
+        }
+        ProgressVerdict verdict = giveUpLeadership(healthy, seen);
+        handingOverNanos += elapsed;
+        return verdict;
+    }
+
+    private ProgressVerdict giveUpLeadership(List<NodeInfo> healthy, ProgressSample seen) {
+        long patience = limitNanos * 3 / 4;
+        boolean othersCanElect =
+                isMajority(healthy.size(), seen) && !healthy.stream().allMatch(NodeInfo::draining);
+        if (handingOverNanos >= patience && othersCanElect && isSlow()) {
+            return new ProgressVerdict.Halt();
+        }
+        boolean allDrain = healthy.stream().allMatch(NodeInfo::draining);
+        List<NodeInfo> successors = healthy.stream()
+                .filter(peer -> allDrain || !peer.draining())
+                .sorted(Comparator.comparing(NodeInfo::node))
+                .toList();
+        // The second half of the time is for another successor.
+        return new ProgressVerdict.HandOver(
+                successors.get((int) (handingOverNanos / (patience / 2) % successors.size())));
+    }
+
+    private Optional<StallCause> overLimit() {
+        return meters.entrySet().stream()
+                .filter(meter -> meter.getValue().totalNanos() >= limitNanos)
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private boolean isSlow() {
+        return meters.values().stream().anyMatch(StallMeter::isSlow);
+    }
+
+    /**
+     * Whether one piece of work has lasted beyond the limit. Then a peer that works at present is better, whatever its
+     * past. A node that is short of memory still works, and its successor may soon be short too.
+     */
+    private boolean hangs() {
+        return meters.entrySet().stream()
+                .anyMatch(meter ->
+                        meter.getKey() != StallCause.MEMORY && meter.getValue().waitNanos() >= limitNanos * 5 / 4);
+    }
+
+    /** Nodes of older releases don't report their progress, and don't count. */
+    private static List<NodeInfo> promptFor(long nanos, ProgressSample seen) {
+        return seen.peers().stream()
+                .filter(peer -> peer.progress()
+                        .filter(progress -> progress.promptFor().toNanos() >= nanos)
+                        .isPresent())
+                .toList();
+    }
+
+    /** Whether another node can be elected and commit. This node helps with that if only its threads are held up. */
+    private boolean canContinue(StallCause cause, List<NodeInfo> healthy, ProgressSample seen) {
+        boolean canVote = cause != StallCause.DISK && cause != StallCause.COMMIT;
+        return !healthy.isEmpty() && isMajority(healthy.size() + (canVote ? 1 : 0), seen);
+    }
+
+    private static boolean isMajority(int voters, ProgressSample seen) {
+        return 2 * voters > seen.otherVoters() + 1;
+    }
+
+    /** The meters that don't depend on other nodes. */
+    private Stream<StallMeter> own() {
+        return meters.entrySet().stream()
+                .filter(meter -> meter.getKey() != StallCause.COMMIT)
+                .map(Map.Entry::getValue);
+    }
+
+    /** Why this node is stalled; empty if it is not. */
+    public Optional<StallCause> stalledBy() {
+        return stalledBy;
+    }
+
+    /** Whether the next checks need reports of the peers. */
+    public boolean needsPeers() {
+        return meters.values().stream().anyMatch(meter -> meter.totalNanos() > 0);
+    }
+
+    /**
+     * How long there must have been no leader before this node stands for election. It is limited, because this node
+     * may be the only one with all entries.
+     */
+    public Duration electionDelay() {
+        boolean yields = sinceStalledNanos < LIMITS_REMEMBERED * limitNanos
+                || own().anyMatch(meter -> meter.totalNanos() >= limitNanos / 2);
+        return Duration.ofNanos(yields ? yieldNanos : 0);
+    }
+
+    /** What this node reports to the others. */
+    public NodeInfo.NodeProgress progress() {
+        return new NodeInfo.NodeProgress(Duration.ofNanos(promptNanos), stalledBy.isPresent());
+    }
+}

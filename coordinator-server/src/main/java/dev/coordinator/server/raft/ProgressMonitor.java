@@ -1,0 +1,217 @@
+package dev.coordinator.server.raft;
+
+import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.ProgressRule;
+import dev.coordinator.server.membership.ProgressRule.ProgressSample;
+import dev.coordinator.server.membership.ProgressRule.ProgressVerdict;
+import dev.coordinator.server.membership.ProgressRule.StallCause;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Thread that observes this node for the {@link ProgressRule} and carries out its verdicts. It takes no lock and uses
+ * no disk, because any of them may be what holds the node up.
+ */
+final class ProgressMonitor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressMonitor.class);
+    private static final Duration REPORT_VALID = Duration.ofSeconds(1);
+
+    /** A peer has the log if it has what this node had applied this many checks ago. */
+    private static final int CHECKS_OF_LAG = 10;
+
+    private final ScheduledThreadPoolExecutor checks =
+            new ScheduledThreadPoolExecutor(1, NonRejectingExecutors.threadFactory("raft-progress"));
+    private final ThreadPoolExecutor transfers = NonRejectingExecutors.withQueue("raft-hand-over", 1);
+    private final ThreadPoolExecutor notifications = NonRejectingExecutors.withQueue("raft-stall", 1);
+    private final MemoryPressure memory = MemoryPressure.ofThisProcess();
+    private final Map<StallCause, LongSupplier> work = new EnumMap<>(StallCause.class);
+    private final List<Executor> probed = new CopyOnWriteArrayList<>();
+    private final AtomicInteger openProbes = new AtomicInteger();
+    private final Map<NodeId, PeerReport> reports = new ConcurrentHashMap<>();
+    private final Deque<Long> appliedLately = new ArrayDeque<>();
+    private final ProgressRule rule;
+    private final Subject subject;
+
+    private volatile Consumer<Boolean> listener = isStalled -> {};
+    private volatile NodeInfo.NodeProgress progress;
+    private volatile Duration electionDelay = Duration.ZERO;
+    private long lastCheckNanos;
+    private long probeRound;
+    private Future<?> transfer = CompletableFuture.completedFuture(null);
+
+    /** The node that is observed. Only {@link #transferTo} may block. */
+    interface Subject {
+
+        /** Also while a transfer is in progress. */
+        boolean isLeading();
+
+        long appliedIndex();
+
+        List<ClusterMember> otherVoters();
+
+        /** Requests the info of another node. There is no call if it doesn't respond in time. */
+        void poll(ClusterMember peer, Duration timeout, Consumer<NodeInfo> callback);
+
+        void transferTo(NodeInfo successor);
+
+        void halt(String why);
+    }
+
+    private record PeerReport(NodeInfo info, long askedNanos) {}
+
+    /** @param sources by cause, the number of the work in progress, see {@link WorkMarker} */
+    ProgressMonitor(Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources) {
+        this.subject = subject;
+        rule = new ProgressRule(electionTimeout);
+        progress = rule.progress();
+        work.putAll(sources);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.
+    void start() {
+        lastCheckNanos = System.nanoTime();
+        long period = ProgressRule.PERIOD.toNanos();
+        checks.scheduleWithFixedDelay(this::checkGuarded, period, period, TimeUnit.NANOSECONDS);
+    }
+
+    /** Adds an executor whose tasks never block; if one does, this node is held up. */
+    void watch(Executor executor) {
+        probed.add(executor);
+    }
+
+    /** Sets who is notified, in order, when this node becomes stalled and when that ends. It may block. */
+    void setListener(Consumer<Boolean> newListener) {
+        listener = newListener;
+    }
+
+    NodeInfo.NodeProgress progress() {
+        return progress;
+    }
+
+    /** See {@link ProgressRule#electionDelay}. */
+    Duration electionDelay() {
+        return electionDelay;
+    }
+
+    private void checkGuarded() {
+        try {
+            check();
+        } catch (RuntimeException broken) {
+            LOG.error("event=review-failed", broken);
+        }
+    }
+
+    private void check() {
+        long now = System.nanoTime();
+        long elapsed = now - lastCheckNanos;
+        lastCheckNanos = now;
+        long collecting = memory.sample(elapsed);
+        List<ClusterMember> voters = subject.otherVoters();
+        Optional<StallCause> before = rule.stalledBy();
+        ProgressVerdict verdict = rule.check(new ProgressSample(
+                elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), currentPeers(voters, now)));
+        progress = rule.progress();
+        electionDelay = rule.electionDelay();
+        if (before.isPresent() != rule.stalledBy().isPresent()) {
+            announce(rule.stalledBy());
+        }
+        carryOut(verdict);
+        if (rule.needsPeers()) {
+            voters.forEach(voter ->
+                    subject.poll(voter, REPORT_VALID, info -> reports.put(voter.id(), new PeerReport(info, now))));
+        }
+    }
+
+    private Map<StallCause, Long> workInProgress() {
+        Map<StallCause, Long> current = new EnumMap<>(StallCause.class);
+        work.forEach((cause, source) -> current.put(cause, source.getAsLong()));
+        current.values().removeIf(number -> number == WorkMarker.IDLE);
+        current.put(StallCause.THREADS, probe());
+        if (memory.isThrashing()) {
+            current.put(StallCause.MEMORY, 1L);
+        }
+        return current;
+    }
+
+    /** Gives each executor an empty task when all have run the last one. Returns the number of the round. */
+    private long probe() {
+        if (openProbes.get() == 0) {
+            probeRound++;
+            for (Executor executor : probed) {
+                openProbes.incrementAndGet();
+                try {
+                    executor.execute(openProbes::decrementAndGet);
+                } catch (RejectedExecutionException stopping) {
+                    openProbes.decrementAndGet();
+                }
+            }
+        }
+        return probeRound;
+    }
+
+    /** The voters that have reported lately and have the log. */
+    private List<NodeInfo> currentPeers(List<ClusterMember> voters, long now) {
+        appliedLately.add(subject.appliedIndex());
+        long needed = appliedLately.size() > CHECKS_OF_LAG ? appliedLately.removeFirst() : appliedLately.getFirst();
+        reports.values().removeIf(report -> now - report.askedNanos() > 2 * REPORT_VALID.toNanos());
+        return voters.stream()
+                .flatMap(voter -> Optional.ofNullable(reports.get(voter.id()))
+                        .map(PeerReport::info)
+                        .filter(info -> info.node().equals(voter.id())
+                                && info.storageId().equals(voter.storageId()))
+                        .stream())
+                .filter(info -> info.lastLogIndex() >= needed)
+                .toList();
+    }
+
+    private void announce(Optional<StallCause> cause) {
+        if (cause.isPresent()) {
+            LOG.error("event=stalled cause={} leading={}", name(cause.get()), subject.isLeading());
+        } else {
+            LOG.info("event=stall-ended");
+        }
+        notifications.execute(() -> listener.accept(cause.isPresent()));
+    }
+
+    private void carryOut(ProgressVerdict verdict) {
+        if (verdict instanceof ProgressVerdict.HandOver handOver && transfer.isDone()) {
+            transfer = transfers.submit(() -> subject.transferTo(handOver.successor()));
+        } else if (verdict instanceof ProgressVerdict.Halt) {
+            subject.halt(
+                    "the leader is stalled (" + name(rule.stalledBy().orElseThrow()) + ") and could not hand over");
+        }
+    }
+
+    private static String name(StallCause cause) {
+        return cause.name().toLowerCase(Locale.ROOT);
+    }
+
+    void close() {
+        checks.shutdown();
+        transfers.shutdown();
+        notifications.shutdown();
+    }
+}

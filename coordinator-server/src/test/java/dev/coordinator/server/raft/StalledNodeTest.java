@@ -1,0 +1,94 @@
+package dev.coordinator.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.replication.ReplicatedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes of a real Raft group whose apply thread is blocked. */
+final class StalledNodeTest {
+
+    @TempDir
+    Path root;
+
+    @Test
+    void leaderHandsOverAndFollowsWhenItHasRecovered() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            NodeId sick = group.awaitLeader();
+            block(group, sick);
+
+            NodeId next = awaitLeaderOtherThan(group, sick);
+            assertThat(group.append(next, group.stateMachine(next).leading().orElseThrow(), "after")
+                            .outcome())
+                    .isEqualTo("applied");
+            assertThat(group.node(sick).status().stalled()).isTrue();
+
+            group.stateMachine(sick).unblock();
+            group.awaitEverywhere(List.of("blocking", "after"));
+            await().atMost(TestGroup.TIMEOUT)
+                    .until(() -> !group.node(sick).status().stalled());
+            assertThat(group.whyStopped(sick)).isEmpty();
+        }
+    }
+
+    /** JRaft doesn't transfer leadership while a change of the voters waits for the apply thread. */
+    @Test
+    void leaderThatCannotHandOverStops() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            NodeId sick = group.awaitLeader();
+            NodeId removed = group.someFollower();
+            block(group, sick);
+            group.node(sick)
+                    .voterConfiguration()
+                    .removeVoter(group.rosterHolder().current().member(removed).orElseThrow(), refused -> {});
+
+            await().atMost(TestGroup.TIMEOUT).until(() -> group.whyStopped(sick).isPresent());
+
+            assertThat(group.whyStopped(sick)).contains("the leader is stalled (apply) and could not hand over");
+        }
+    }
+
+    @Test
+    void stalledFollowerDoesNotBecomeLeader() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            NodeId leader = group.awaitLeader();
+            // The first by name, which would be the first to stand for election.
+            NodeId sick = group.members().stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            block(group, sick);
+            await().atMost(TestGroup.TIMEOUT)
+                    .until(() -> group.node(sick).status().stalled());
+
+            group.stop(leader);
+
+            NodeId next = awaitLeaderOtherThan(group, leader);
+            assertThat(next).isNotEqualTo(sick);
+            assertThat(group.node(sick).status().role()).isNotEqualTo(ReplicatedLog.LogStatus.RaftRole.LEADER);
+        }
+    }
+
+    private static void block(TestGroup group, NodeId node) {
+        group.stateMachine(node).block();
+        group.appendToLeader("blocking");
+    }
+
+    private static NodeId awaitLeaderOtherThan(TestGroup group, NodeId former) {
+        return await().atMost(TestGroup.TIMEOUT)
+                .until(
+                        () -> group.members().stream()
+                                .filter(node -> !node.equals(former)
+                                        && group.stateMachine(node).leading().isPresent())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+}
