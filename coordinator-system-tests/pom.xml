@@ -145,6 +145,7 @@
                 <include>**/WaitingFigures.java</include>
                 <include>**/NotificationFigures.java</include>
                 <include>**/ElectionFigures.java</include>
+                <include>**/SicknessFigures.java</include>
               </includes>
               <!-- This process generates the load on the same processors as the nodes. In its first seconds, the
                    optimizing compiler would occupy one of them. -->

@@ -1,6 +1,7 @@
 package dev.coordinator.system.harness;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,18 +47,39 @@ public final class ServerProcess {
         return new ServerProcess(release, configuration, output, process);
     }
 
+    /** Like {@link #start(Path, Path, String)}, but the caller must copy {@link #pipe} to {@code output}. */
+    public static ServerProcess startPiped(Path configuration, Path output, String options) throws IOException {
+        Process process =
+                launch(THIS_RELEASE, options, ProcessBuilder.Redirect.PIPE, "--config", configuration.toString());
+        return new ServerProcess(THIS_RELEASE, configuration, output, process);
+    }
+
+    /** Standard output and error. */
+    public InputStream pipe() {
+        return process.getInputStream();
+    }
+
+    /** Exit status of a process that has ended. */
+    public int exitStatus() {
+        return process.exitValue();
+    }
+
     /** Runs a command of a release until it ends, and returns its exit status. {@link CommandRun} is quicker. */
     public static int run(Path release, Path output, String... arguments) throws IOException, InterruptedException {
         return launch(release, "", output, arguments).waitFor();
     }
 
     private static Process launch(Path release, String options, Path output, String... arguments) throws IOException {
+        return launch(release, options, ProcessBuilder.Redirect.appendTo(output.toFile()), arguments);
+    }
+
+    private static Process launch(Path release, String options, ProcessBuilder.Redirect output, String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(release.resolve("deploy/bin/coordinator-server").toString()));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);
         builder.environment().keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("COORDINATOR_JAVA_OPTS", options);

@@ -54,6 +54,12 @@ public final class ThreeNodes {
     private boolean observed;
     private String more = "";
     private boolean guarded;
+    private Starter starter = (node, configuration, output) -> ServerProcess.start(configuration, output, release);
+
+    /** Starts the first process of a node. */
+    public interface Starter {
+        ServerProcess start(int node, Path configuration, Path output) throws IOException;
+    }
 
     private ThreeNodes(Path folder, String clusterId, List<Integer> ports, Optional<TestAuthority> authority) {
         this.folder = folder;
@@ -65,6 +71,14 @@ public final class ThreeNodes {
     public static ThreeNodes start(Path folder) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         return start(folder, ports, "three-nodes-" + ports.get(0), Optional.empty(), "bootstrap");
+    }
+
+    /** Cluster whose processes the caller starts. */
+    public static ThreeNodes startedBy(Path folder, Starter starter) throws IOException, InterruptedException {
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
+        ThreeNodes cluster = new ThreeNodes(folder, "three-nodes-" + ports.get(0), ports, Optional.empty());
+        cluster.starter = starter;
+        return cluster.start("bootstrap");
     }
 
     /** Cluster of another release, of which this folder is a checkout with a build. */
@@ -189,7 +203,7 @@ public final class ThreeNodes {
     }
 
     private void launch(int node) throws IOException {
-        processes.add(ServerProcess.start(file(node, "yaml"), file(node, "log"), release));
+        processes.add(starter.start(node, file(node, "yaml"), file(node, "log")));
         ChannelCredentials credentials =
                 authority.isPresent() ? tls().credentials() : InsecureChannelCredentials.create();
         channels.add(Grpc.newChannelBuilder(api(node), credentials).build());
