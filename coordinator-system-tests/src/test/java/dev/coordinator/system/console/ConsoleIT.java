@@ -75,6 +75,15 @@ final class ConsoleIT {
     }
 
     @Test
+    void idlePoolsAreListedLast() throws Exception {
+        checkIn("finished", "a", "{}");
+        node.send("POST", "/v1/pools/finished/instances/a:leave", "{}");
+
+        browser.awaitThat("document.getElementById('summary').textContent.endsWith('1 idle.')");
+        browser.awaitThat(inOrder() + ".pop() === 'finished'");
+    }
+
+    @Test
     void searchFiltersThePools() throws Exception {
         browser.press("/");
         browser.press("o", "i", "c");
