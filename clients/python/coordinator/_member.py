@@ -140,9 +140,9 @@ class Member:
         self._ended = False  # whether the check-ins have ended
 
     def __enter__(self) -> "Member":
+        if self._process:
+            raise RuntimeError("a member can be used only once")
         with self._lock:
-            if self._process:
-                raise RuntimeError("a member can be used only once")
             # Identifies this run. Not chosen earlier, because processes that are forked would share it.
             incarnation = random.SystemRandom().randint(1, 2**63 - 1)
             self._log = Log("coordinator-log-" + self._name)
@@ -219,10 +219,11 @@ class Member:
 
     def on_primary_change(self, listener: Callable[[Optional[Primary]], Any]) -> None:
         """Calls the listener, in a thread of its own, whenever `primary` has changed. A slow one skips changes."""
-        with self._lock:
-            self._listeners.append(listener)
-            if self._process == os.getpid():
-                self._start_thread("listener-", self._notify, listener)
+        if self._process in (0, os.getpid()):
+            with self._lock:
+                self._listeners.append(listener)
+                if self._process:
+                    self._start_thread("listener-", self._notify, listener)
 
     def unelectable(self, reason: str) -> None:
         """Declares that this instance must not be primary. Its work must stop; then another instance takes over."""
