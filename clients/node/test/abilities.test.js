@@ -1,4 +1,4 @@
-// What an application can report and ask: without a cluster, and with the node at COORDINATOR_TEST_URL.
+// What an application can report and ask: without a cluster, and with the node at TEST_NODE_URL.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -11,7 +11,7 @@ import { leaseClock } from '../lib/clock.js';
 /** @import { Lease, MemberOptions, Primary } from 'coordinator-client' */
 /** @import { TestContext } from 'node:test' */
 
-const nodes = process.env.COORDINATOR_TEST_URL;
+const nodes = process.env.TEST_NODE_URL;
 const cluster = { skip: !nodes && 'needs a node' };
 
 /** @param {() => unknown} condition */

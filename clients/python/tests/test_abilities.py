@@ -1,4 +1,4 @@
-"""What an application can report and ask: without a cluster, and with the node at COORDINATOR_TEST_URL."""
+"""What an application can report and ask: without a cluster, and with the node at TEST_NODE_URL."""
 import asyncio
 import logging
 import os
@@ -17,7 +17,7 @@ from coordinator import Lease, Member, Primary, Rejected
 from coordinator._clock import LeaseClock
 from tests.test_member import Node
 
-URL = os.environ.get("COORDINATOR_TEST_URL")
+URL = os.environ.get("TEST_NODE_URL")
 PATIENCE = 30  # seconds
 
 

@@ -18,7 +18,7 @@ final class EnvironmentSource {
 
     /**
      * Variables of the launch script, of programs that {@code coordctl run} starts, and of the example clients in
-     * docs/clients.
+     * clients/examples.
      */
     private static final Set<String> FOREIGN_VARIABLES = Stream.of(
                     "JAVA_OPTS", "COMPILER", "ARCHIVE", "POOL", "INSTANCE", "EPOCH", "REASON", "TOKEN_FILE", "URLS")

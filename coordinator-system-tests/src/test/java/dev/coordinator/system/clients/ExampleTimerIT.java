@@ -20,11 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The systemd timers of docs/clients/systemd: a host decides by its own clock whether a job may run. */
+/** The systemd timers of clients/examples/systemd: a host decides by its own clock whether a job may run. */
 final class ExampleTimerIT {
 
     private static final Path EXAMPLES =
-            Path.of("..", "docs", "clients", "systemd").toAbsolutePath().normalize();
+            Path.of("..", "clients", "examples", "systemd").toAbsolutePath().normalize();
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir

@@ -329,7 +329,7 @@ final class RecipesIT {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(processes.size() + ".log").toFile());
         builder.environment().put("COORDINATOR_URLS", node.url());
-        builder.environment().put("COORDINATOR_TEST_URL", node.url());
+        builder.environment().put("TEST_NODE_URL", node.url());
         builder.environment().put("PYTHONPATH", CLIENTS.resolve("python") + ":" + RECIPES);
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         Process process = builder.start();
