@@ -58,10 +58,10 @@ api:
   # Limits of one node. Requests beyond them are rejected with an error that names the limit.
   limits:
 #    max_message_bytes: 1MiB
-#    max_connections: 10000
+#    max_connections: 20000
 #    max_calls_per_connection: 10000
 #    max_instances_per_session: 100000
-#    max_sessions: 10000
+#    max_sessions: 20000
 #    max_watches: 1000
     # Number of changes that a slow watch may lag behind before it is closed.
 #    watch_backlog: 8192
@@ -76,7 +76,7 @@ http:
   unix:
 #    path: /run/coordinator/http.sock
 #    mode: 660
-#  max_connections: 10000
+#  max_connections: 20000
   # Web console: on, read_only or off. auto: on with api.access or if only this machine can reach it, otherwise
   # read_only.
 #  console: auto

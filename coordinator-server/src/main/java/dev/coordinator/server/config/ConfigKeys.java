@@ -76,7 +76,7 @@ final class ConfigKeys {
                     "api.limits.max_message_bytes", ValueFormats.size(64 * KIB, 16 * MIB), MIB)
             .declare("Size of one request, also over HTTP.");
     static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
-                    "api.limits.max_connections", ValueFormats.count(1, MILLION), 10_000)
+                    "api.limits.max_connections", ValueFormats.count(1, MILLION), 20_000)
             .declare("Open gRPC connections. Each needs a file descriptor.");
     static final ConfigKey<Integer> MAX_CALLS_PER_CONNECTION = ConfigKey.of(
                     "api.limits.max_calls_per_connection", ValueFormats.count(1, MILLION), 10_000)
@@ -85,7 +85,7 @@ final class ConfigKeys {
                     "api.limits.max_instances_per_session", ValueFormats.count(1, MILLION), 100_000)
             .declare("Instances that one stream of check-ins may serve.");
     static final ConfigKey<Integer> MAX_SESSIONS = ConfigKey.of(
-                    "api.limits.max_sessions", ValueFormats.count(1, MILLION), 10_000)
+                    "api.limits.max_sessions", ValueFormats.count(1, MILLION), 20_000)
             .declare("Open streams of check-ins.");
     static final ConfigKey<Integer> MAX_WATCHES = ConfigKey.of(
                     "api.limits.max_watches", ValueFormats.count(1, MILLION), 1_000)
@@ -106,7 +106,7 @@ final class ConfigKeys {
                     "http.unix.mode", ValueFormats.fileMode(), OWNER_AND_GROUP)
             .declare("Permissions of that socket.");
     static final ConfigKey<Integer> HTTP_CONNECTIONS = ConfigKey.of(
-                    "http.max_connections", ValueFormats.count(1, MILLION), 10_000)
+                    "http.max_connections", ValueFormats.count(1, MILLION), 20_000)
             .declare("Open HTTP connections.");
     static final ConfigKey<WebConsoleMode> HTTP_CONSOLE = ConfigKey.of(
                     "http.console", ValueFormats.choice(WebConsoleMode.class), WebConsoleMode.AUTO)
