@@ -15,16 +15,21 @@ import java.util.stream.Stream;
 record MetricFactory(PrometheusRegistry registry) {
 
     Counter counter(String name, String help, String... labels) {
-        return Counter.builder().name(name).help(help).labelNames(labels).register(registry);
+        return Counter.builder()
+                .withoutExemplars()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .register(registry);
     }
 
     /** A histogram without a unit. */
     Histogram histogram(String name, String help, double[] upperBounds, String... labels) {
-        return register(Histogram.builder(), name, help, upperBounds, labels);
+        return register(Histogram.builder().withoutExemplars(), name, help, upperBounds, labels);
     }
 
     Histogram histogram(String name, String help, Unit unit, double[] upperBounds, String... labels) {
-        return register(Histogram.builder().unit(unit), name, help, upperBounds, labels);
+        return register(Histogram.builder().withoutExemplars().unit(unit), name, help, upperBounds, labels);
     }
 
     private Histogram register(
@@ -40,7 +45,12 @@ record MetricFactory(PrometheusRegistry registry) {
 
     /** A gauge that is set. */
     Gauge settableGauge(String name, String help, String... labels) {
-        return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
+        return Gauge.builder()
+                .withoutExemplars()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .register(registry);
     }
 
     /** A gauge without labels. */

@@ -149,6 +149,14 @@ final class LaunchScriptsTest {
     }
 
     @Test
+    void serialCollectorIsOnlyForTheDefaultHeap() throws Exception {
+        assertThat(arguments("")).contains("-XX:+UseSerialGC");
+        assertThat(arguments("-Xmx2g")).doesNotContain("SerialGC");
+        assertThat(arguments("-XX:+UseZGC")).doesNotContain("SerialGC");
+        assertThat(arguments("", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC")).doesNotContain("SerialGC");
+    }
+
+    @Test
     void exportedCdpathAndHangupDoNotAffectTheServer() throws Exception {
         assertThat(arguments("", "CDPATH", ".:" + folder)).contains("dev.coordinator.server.node.Main");
 
