@@ -78,7 +78,7 @@ final class DistributionIT {
             }
         }
 
-        assertThat(libraries).hasSize(6).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
+        assertThat(libraries).hasSize(8).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
     }
 
     @Test

@@ -76,7 +76,7 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
                     "the client doesn't use TLS"); // The exception's message contains what the client sent.
         } else if (failure instanceof SSLException) {
             handshakeFailures.handshakeFailed(
-                    listener, RemoteAddress.of(connection.remoteAddress()), String.valueOf(failure.getMessage()));
+                    listener, RemoteAddress.of(connection.remoteAddress()), HandshakeFailureText.of(failure));
         }
     }
 }

@@ -43,7 +43,7 @@ public final class HttpGateway {
     /** Limits the send buffer. The default would hold megabytes for each client that doesn't read. */
     private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
-    private static final int BACKLOG = 1_024;
+    private static final int BACKLOG = 4_096;
     private static final int MIN_COMPRESSED_BYTES = 2 * 1024;
 
     /**
@@ -167,7 +167,6 @@ public final class HttpGateway {
                 .addLast(new HttpConnection(requestDispatcher, timeouts, requestTimeout, decoder, channel, memory));
     }
 
-    /** @param tlsFrontend adds its handlers to each new connection first */
     private void listen(TcpListenAddress listenAddress, TlsFrontend tlsFrontend) throws IOException {
         try {
             bind(
@@ -192,8 +191,8 @@ public final class HttpGateway {
     }
 
     private ServerBootstrap server(ChannelFactory<ServerChannel> channels, TlsFrontend tlsFrontend) {
-        return new ServerBootstrap()
-                .group(loops.group())
+        return tlsFrontend
+                .secure(new ServerBootstrap(), loops.group())
                 .channelFactory(channels)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
@@ -201,7 +200,6 @@ public final class HttpGateway {
                     @Override
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
-                        tlsFrontend.addHandlers(channel.pipeline());
                         opened.accept(channel);
                     }
                 });

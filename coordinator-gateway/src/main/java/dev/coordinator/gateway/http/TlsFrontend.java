@@ -1,16 +1,19 @@
 package dev.coordinator.gateway.http;
 
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import io.netty.channel.ChannelPipeline;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.EventLoopGroup;
 import javax.net.ssl.SSLSession;
 
-/** TLS of the gateway's port: adds the TLS handlers, and reads client certificates. */
+/** TLS of the gateway's port: completes handshakes, and reads client certificates. */
 public interface TlsFrontend {
 
     /** Plaintext: no TLS. */
     TlsFrontend NONE = new TlsFrontend() {
         @Override
-        public void addHandlers(ChannelPipeline pipeline) {}
+        public ServerBootstrap secure(ServerBootstrap server, EventLoopGroup connections) {
+            return server.group(connections);
+        }
 
         @Override
         public PresentedCertificate certificate(SSLSession session) {
@@ -18,8 +21,8 @@ public interface TlsFrontend {
         }
     };
 
-    /** Adds the handlers that must come first to the pipeline of a new connection. */
-    void addHandlers(ChannelPipeline pipeline);
+    /** Gives a server its threads, and lets it receive connections after their handshake. */
+    ServerBootstrap secure(ServerBootstrap server, EventLoopGroup connections);
 
     /** Returns the certificate that the client has presented. */
     PresentedCertificate certificate(SSLSession session);

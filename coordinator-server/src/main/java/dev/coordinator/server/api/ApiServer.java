@@ -8,6 +8,7 @@ import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.TlsHandshakes;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.LocalRoute;
@@ -49,6 +50,7 @@ public final class ApiServer {
     private final Optional<HttpServer> http;
     private final EventLoops loops;
     private final EventLoops httpLoops;
+    private final TlsHandshakes handshakes;
     private final LeaseEndpoint leases;
     private final ChangePublisher changes;
     private final BackupEndpoint backups;
@@ -77,9 +79,11 @@ public final class ApiServer {
         EventLoops loops = EventLoops.start("api");
         EventLoops httpLoops =
                 EventLoops.start("http", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        TlsHandshakes handshakes = new TlsHandshakes();
         try {
-            return new ApiServer(settings, security, state, nodes, changes, pages, loops, httpLoops);
+            return new ApiServer(settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes);
         } catch (IOException | RuntimeException e) {
+            handshakes.stop(KILL_MILLIS);
             loops.stop(KILL_MILLIS);
             httpLoops.stop(KILL_MILLIS);
             throw e;
@@ -95,10 +99,12 @@ public final class ApiServer {
             ChangePublisher changes,
             List<LocalRoute> pages,
             EventLoops loops,
-            EventLoops httpLoops)
+            EventLoops httpLoops,
+            TlsHandshakes handshakes)
             throws IOException {
         this.loops = loops;
         this.httpLoops = httpLoops;
+        this.handshakes = handshakes;
         this.changes = changes;
         CallExecutors executors = new CallExecutors(loops.group(), httpLoops.group());
         LimitMeter meter = security.limits();
@@ -159,7 +165,7 @@ public final class ApiServer {
                                 authInterceptor.guard(reflectionV1Alpha(), PublicResource.REFLECTION)))
                 .map(service -> MessageParsing.wrap(service, settings.limits().maxMessageBytes(), meter))
                 .toList();
-        grpc = GrpcServer.start(settings, loops, executors, listenerLimits, all);
+        grpc = GrpcServer.start(settings, loops, handshakes, executors, listenerLimits, all);
         try {
             http = settings.http().isEmpty()
                     ? Optional.empty()
@@ -167,6 +173,7 @@ public final class ApiServer {
                             settings.http().get(),
                             settings.tls(),
                             httpLoops,
+                            handshakes,
                             all,
                             localRoutes(pages),
                             changes.longPolls(),
@@ -273,6 +280,7 @@ public final class ApiServer {
             grpc.kill();
             Thread.currentThread().interrupt();
         }
+        handshakes.stop(KILL_MILLIS);
         loops.stop(KILL_MILLIS);
         httpLoops.stop(KILL_MILLIS);
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import com.google.common.collect.MapMaker;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
@@ -16,7 +17,9 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
+import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -120,20 +123,33 @@ final class Caller {
 
         private static final Attributes.Key<Caller> UNAUTHENTICATED_CALLER = Attributes.Key.create("unknown-caller");
 
+        /**
+         * Certificates on their way from the handshake to the gRPC library. A key is the address object of one connection:
+         * an equal address of another connection doesn't find it.
+         */
+        private static final Map<SocketAddress, PresentedCertificate> PRESENTED =
+                new MapMaker().weakKeys().makeMap();
+
         /** Determines the origin once for each connection. */
         static final ServerTransportFilter FILTER = new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
-                SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+                SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+                PresentedCertificate presented = remote == null ? null : PRESENTED.remove(remote);
                 CallOrigin callOrigin = new CallOrigin(
-                        RemoteAddress.of(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+                        RemoteAddress.of(remote),
                         false,
-                        session == null ? PresentedCertificate.NONE : certificate(session));
+                        Objects.requireNonNullElse(presented, PresentedCertificate.NONE));
                 return attributes.toBuilder()
                         .set(UNAUTHENTICATED_CALLER, new Caller(callOrigin, Optional.empty()))
                         .build();
             }
         };
+
+        /** Notes the certificate of a connection that the gRPC library is about to receive. */
+        static void remember(SocketAddress remote, SSLSession session) {
+            PRESENTED.put(remote, certificate(session));
+        }
 
         /** Returns the caller as known from the connection, not authenticated. */
         static Caller unauthenticatedCaller(ServerCall<?, ?> call, Metadata headers) {

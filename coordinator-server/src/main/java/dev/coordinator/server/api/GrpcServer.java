@@ -5,6 +5,7 @@ import dev.coordinator.common.net.ConnectionAcceptLimiter;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.TcpListenAddress;
+import dev.coordinator.common.net.TlsHandshakes;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
@@ -13,11 +14,13 @@ import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.tls.ListenerTls;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
-import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.NettySslContextServerCredentials;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -79,13 +82,14 @@ final class GrpcServer {
     static GrpcServer start(
             ApiServerConfig settings,
             EventLoops loops,
+            TlsHandshakes handshakes,
             CallExecutors executors,
             ListenerLimits listenerLimits,
             List<ServerServiceDefinition> services)
             throws IOException {
         GrpcServer server = new GrpcServer(settings.limits(), loops, executors, listenerLimits, services);
         try {
-            server.listen(settings.tcp(), credentials(settings.tls()));
+            server.listen(settings.tcp(), settings.tls(), handshakes);
             if (settings.unix().isPresent()) {
                 server.listen(settings.unix().get());
             }
@@ -97,25 +101,33 @@ final class GrpcServer {
     }
 
     /** @param tls empty: plain text, without client certificates */
-    private static ServerCredentials credentials(Optional<ListenerTls> tls) {
-        return tls.map(listener -> NettySslContextServerCredentials.create(listener.serverContext(HTTP2)))
-                .orElseGet(InsecureServerCredentials::create);
-    }
-
-    private void listen(TcpListenAddress listenAddress, ServerCredentials credentials) throws IOException {
+    private void listen(TcpListenAddress listenAddress, Optional<ListenerTls> tls, TlsHandshakes handshakes)
+            throws IOException {
+        ChannelFactory<ServerChannel> channels = loops.tcpServerChannels(connectionAcceptLimiter);
+        NettyServerBuilder server = limitedServer(listenAddress.address()).channelFactory(channels);
+        // The library receives connections after their handshake, and takes them for plain text.
+        tls.ifPresent(listener -> server.bossEventLoopGroup(handshakes.group()).channelFactory(() -> {
+            ServerChannel channel = channels.newChannel();
+            channel.pipeline().addLast(handshakes.acceptor(listener.serverContext(HTTP2), GrpcServer::welcome));
+            return channel;
+        }));
         try {
-            serve(limitedServer(listenAddress.address(), credentials)
-                    .channelFactory(loops.tcpServerChannels(connectionAcceptLimiter)));
+            serve(server);
         } catch (IOException e) {
             throw cannotListen(listenAddress, e);
         }
+    }
+
+    private static boolean welcome(Channel connection, SslHandler tls) {
+        CallOrigin.remember(connection.remoteAddress(), tls.engine().getSession());
+        return HTTP2.get(0).equals(tls.applicationProtocol());
     }
 
     private void listen(UnixListenAddress listenAddress) throws IOException {
         try {
             UnixSocketFile made = UnixSocketFile.prepare(listenAddress);
             file = Optional.of(made);
-            serve(limitedServer(loops.bindAddress(made), InsecureServerCredentials.create())
+            serve(limitedServer(loops.bindAddress(made))
                     .channelFactory(loops.unixServerChannels(connectionAcceptLimiter))
                     .withChildOption(ChannelOption.SO_KEEPALIVE, null)); // Unix domain sockets don't support it.
             made.publish();
@@ -133,8 +145,8 @@ final class GrpcServer {
         servers.add(server.addServices(services).build().start());
     }
 
-    private NettyServerBuilder limitedServer(SocketAddress address, ServerCredentials credentials) {
-        return NettyServerBuilder.forAddress(address, credentials)
+    private NettyServerBuilder limitedServer(SocketAddress address) {
+        return NettyServerBuilder.forAddress(address, InsecureServerCredentials.create())
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
                 .directExecutor()

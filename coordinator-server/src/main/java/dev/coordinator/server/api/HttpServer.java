@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.ListenerLimits;
+import dev.coordinator.common.net.TlsHandshakes;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.HttpGateway;
@@ -15,7 +16,8 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
-import io.netty.channel.ChannelPipeline;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +54,7 @@ final class HttpServer {
             GatewaySettings settings,
             Optional<ListenerTls> tls,
             EventLoops loops,
+            TlsHandshakes handshakes,
             List<ServerServiceDefinition> services,
             List<LocalRoute> localRoutes,
             LongPolls longPolls,
@@ -72,7 +75,7 @@ final class HttpServer {
                     channel,
                     localRoutes,
                     longPolls,
-                    tls.map(HttpServer::secure).orElse(TlsFrontend.NONE),
+                    tls.map(listener -> secure(listener, handshakes)).orElse(TlsFrontend.NONE),
                     listenerLimits);
             return new HttpServer(server, channel, gateway, longPolls);
         } catch (IOException | RuntimeException e) {
@@ -83,12 +86,12 @@ final class HttpServer {
     }
 
     /** Each new connection uses the current certificate. */
-    private static TlsFrontend secure(ListenerTls tls) {
+    private static TlsFrontend secure(ListenerTls tls, TlsHandshakes handshakes) {
         return new TlsFrontend() {
             @Override
-            public void addHandlers(ChannelPipeline pipeline) {
-                pipeline.addFirst(
-                        tls.serverContext(HTTP).newHandler(pipeline.channel().alloc()));
+            public ServerBootstrap secure(ServerBootstrap server, EventLoopGroup connections) {
+                return server.group(handshakes.group(), connections)
+                        .handler(handshakes.acceptor(tls.serverContext(HTTP), (connection, handler) -> true));
             }
 
             @Override

@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.HandshakeFailureText;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.server.cluster.HostPort;
@@ -22,7 +23,6 @@ import java.net.SocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -169,8 +169,7 @@ final class PeerTls {
         private void handshakeCompleted(ChannelHandlerContext context, SslHandshakeCompletionEvent handshake) {
             Optional<String> objection = handshake.isSuccess()
                     ? findRejectionReason(peerCertificate(tls))
-                    : Optional.of(Objects.requireNonNullElse(
-                            handshake.cause().getMessage(), "it closed the connection during the handshake"));
+                    : Optional.of(HandshakeFailureText.of(handshake.cause()));
             if (objection.isEmpty()) {
                 authenticated.complete(true);
                 context.pipeline().remove(this);

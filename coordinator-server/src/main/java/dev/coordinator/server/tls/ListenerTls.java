@@ -12,6 +12,7 @@ import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -19,15 +20,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +44,8 @@ public final class ListenerTls {
     private final Map<ContextKey, ReloadingSslContext> contexts = new LinkedHashMap<>();
     private final ReloadedFiles<LoadedContexts> files;
     private final Map<CertificateEnd, Instant> lastExpiryWarnings = new HashMap<>();
+    private @Nullable SslProvider loggedProvider;
+    private Instant ticketKeysChanged;
 
     /** Key of the contexts of one listener. */
     private record ContextKey(boolean server, List<String> protocols) {}
@@ -54,16 +56,17 @@ public final class ListenerTls {
     private ListenerTls(TlsFiles sources, InstantSource clock) throws ConfigurationException {
         this.sources = sources;
         this.clock = clock;
+        this.ticketKeysChanged = clock.instant();
         this.files = new ReloadedFiles<>(this::load, clock);
     }
 
     private LoadedContexts load(FileReader reader) throws ConfigurationException {
         TlsMaterial material = TlsMaterial.parse(sources, reader, clock.instant());
         // Builds a context even if none is used yet, to detect material that TLS rejects before anything listens.
-        Set<ContextKey> kinds = new LinkedHashSet<>(List.of(new ContextKey(true, List.of())));
-        kinds.addAll(contexts.keySet());
+        // With the JDK, because the folder for native libraries isn't known yet.
+        SslContextFactory.server(sources, material, List.of(), SslProvider.JDK);
         Map<ContextKey, SslContext> fresh = new LinkedHashMap<>();
-        for (ContextKey kind : kinds) {
+        for (ContextKey kind : contexts.keySet()) {
             fresh.put(kind, build(kind, material));
         }
         return new LoadedContexts(material, fresh);
@@ -147,6 +150,11 @@ public final class ListenerTls {
             case UNCHANGED -> {}
         }
         warnBeforeExpiry();
+        Instant now = clock.instant();
+        if (Duration.between(ticketKeysChanged, now).abs().toSeconds() >= SslContextFactory.SESSION_SECONDS) {
+            ticketKeysChanged = now;
+            contexts.values().forEach(TlsProviders::forgetSessions);
+        }
     }
 
     private void logLoaded() {
@@ -200,9 +208,19 @@ public final class ListenerTls {
     }
 
     private SslContext build(ContextKey kind, TlsMaterial from) throws ConfigurationException {
+        SslProvider provider = TlsProviders.of(from);
+        if (!provider.equals(loggedProvider)) {
+            loggedProvider = provider;
+            LOG.info(
+                    "event=tls-provider listener={} provider={}",
+                    sources.listener(),
+                    TlsProviders.reasonForJdk(from)
+                            .map(why -> "JDK why=\"" + why + "\"")
+                            .orElse("BoringSSL"));
+        }
         return kind.server()
-                ? SslContextFactory.server(sources, from, kind.protocols())
-                : SslContextFactory.client(sources, from);
+                ? SslContextFactory.server(sources, from, kind.protocols(), provider)
+                : SslContextFactory.client(sources, from, provider);
     }
 
     /**
@@ -250,6 +268,12 @@ public final class ListenerTls {
             return current.newEngine(allocator, peerHost, peerPort);
         }
 
+        /** The handler of BoringSSL's own context reads several records in one call. */
+        @Override
+        protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
+            return current.newHandler(allocator);
+        }
+
         @Override
         public SSLSessionContext sessionContext() {
             return current.sessionContext();
@@ -266,7 +290,8 @@ public final class ListenerTls {
 
         private SslContextFactory() {}
 
-        static SslContext server(TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols)
+        static SslContext server(
+                TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider)
                 throws ConfigurationException {
             SslContextBuilder builder = SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial))
                     .clientAuth(
@@ -282,13 +307,15 @@ public final class ListenerTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         protocols));
             }
-            return build(sources, builder, tlsMaterial);
+            return build(sources, builder.sslProvider(provider), tlsMaterial);
         }
 
-        static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial) throws ConfigurationException {
+        static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial, SslProvider provider)
+                throws ConfigurationException {
             return build(
                     sources,
                     SslContextBuilder.forClient()
+                            .sslProvider(provider)
                             .keyManager(tlsMaterial.key(), chain(tlsMaterial))
                             .endpointIdentificationAlgorithm("HTTPS"),
                     tlsMaterial);
@@ -301,7 +328,6 @@ public final class ListenerTls {
             }
             try {
                 return builder.protocols(PROTOCOL)
-                        .sslProvider(SslProvider.JDK)
                         .sessionTimeout(SESSION_SECONDS)
                         .build();
             } catch (SSLException | IllegalArgumentException e) {

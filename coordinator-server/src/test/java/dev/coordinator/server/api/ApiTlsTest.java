@@ -192,7 +192,10 @@ final class ApiTlsTest {
         new TestAuthority("An authority").node("alice").writeTo(folder, "mallory"); // Signed by another key.
 
         assertThat(connectionError(node, "localhost", credentialsOf("mallory")).orElseThrow())
-                .startsWith("rejects the client certificate");
+                // The alert of the JDK, or that of BoringSSL.
+                .isIn(
+                        "rejects the client certificate: its issuer is not trusted",
+                        "requires a client certificate that is issued by an authority it trusts");
         assertThat(status(node, "localhost", trusting("ca.crt")).getNodeId()).isEqualTo("n1");
         assertThat(status(node, "localhost", credentialsOf("alice")).getNodeId())
                 .isEqualTo("n1");

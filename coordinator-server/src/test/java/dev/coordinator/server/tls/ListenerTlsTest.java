@@ -31,7 +31,7 @@ final class ListenerTlsTest {
     void n1Listens() throws ConfigurationException {
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
-        tls = ListenerTls.open(sources(), () -> now);
+        tls = ListenerTls.open(sources(folder), () -> now);
     }
 
     @Test
@@ -39,9 +39,14 @@ final class ListenerTlsTest {
         SSLEngine server = tls.serverContext(List.of("h2")).newEngine(ByteBufAllocator.DEFAULT);
         SSLEngine client = tls.clientContext().newEngine(ByteBufAllocator.DEFAULT, "localhost", 1);
 
-        assertThat(server.getEnabledProtocols()).containsExactly("TLSv1.3");
+        // BoringSSL always lists SSLv2Hello, which is no version and has no effect.
+        assertThat(server.getEnabledProtocols())
+                .filteredOn(name -> !name.equals("SSLv2Hello"))
+                .containsExactly("TLSv1.3");
         assertThat(server.getNeedClientAuth()).isTrue();
-        assertThat(client.getEnabledProtocols()).containsExactly("TLSv1.3");
+        assertThat(client.getEnabledProtocols())
+                .filteredOn(name -> !name.equals("SSLv2Hello"))
+                .containsExactly("TLSv1.3");
         assertThat(client.getSSLParameters().getEndpointIdentificationAlgorithm())
                 .isEqualTo("HTTPS");
     }
@@ -108,7 +113,7 @@ final class ListenerTlsTest {
                 .hasValueSatisfying(failure -> assertThat(failure.why()).endsWith("ca.crt: does not exist"));
     }
 
-    private TlsFiles sources() {
+    static TlsFiles sources(Path folder) {
         return new TlsFiles(
                 "raft",
                 new ConfiguredFile("raft.tls.certificate", folder.resolve("n1.crt")),

@@ -1,0 +1,104 @@
+package dev.coordinator.common.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+
+/**
+ * Thread that accepts the TLS connections of all listeners and completes their handshakes. A server receives a
+ * connection only afterwards, on one of its own threads. So thousands of clients that connect at once don't delay those
+ * that are connected.
+ */
+public final class TlsHandshakes {
+
+    /** Handshakes that have begun and wait for the client. Enough for 2,000 per second with round trips of 60 ms. */
+    static final int MAX_IN_PROGRESS = 128;
+
+    /** After this time a handshake no longer counts, so that clients that never finish can't block the others. */
+    private static final long COUNTED_MILLIS = 500;
+
+    private static final long SWEEP_SECONDS = 5;
+
+    private final EventLoops thread = EventLoops.start("handshake", 1);
+    private final EventLoop loop = thread.group().next();
+    private final HandshakeQueue<NewTlsConnection> waiting = new HandshakeQueue<>(NewTlsConnection::isGone);
+    private int inProgress;
+    private boolean isScheduled;
+
+    public TlsHandshakes() {
+        var unused = loop.scheduleWithFixedDelay(waiting::removeGone, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The thread on which a server channel with an {@link #acceptor} must run. */
+    public EventLoopGroup group() {
+        return thread.group();
+    }
+
+    /**
+     * Returns the handler for a server channel that holds each connection back until its handshake is complete.
+     *
+     * @param isWelcome decides then whether the server gets the connection
+     */
+    public ChannelHandler acceptor(SslContext tls, BiPredicate<Channel, SslHandler> isWelcome) {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext listener, Object accepted) {
+                Channel channel = (Channel) accepted;
+                channel.pipeline()
+                        .addFirst(new NewTlsConnection(listener, channel, tls, isWelcome, TlsHandshakes.this));
+                var unused = loop.register(channel);
+            }
+        };
+    }
+
+    /** The client's first message has arrived. */
+    void enqueue(String address, NewTlsConnection connection) {
+        waiting.add(address, connection);
+        scheduleNext();
+    }
+
+    /** One handshake begins in each turn of the loop. In between it finishes others, and notices who has gone. */
+    private void scheduleNext() {
+        if (!isScheduled && inProgress < MAX_IN_PROGRESS && !waiting.isEmpty() && !loop.isShuttingDown()) {
+            isScheduled = true;
+            var unused = loop.schedule(this::beginNext, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void beginNext() {
+        isScheduled = false;
+        try {
+            waiting.poll().ifPresent(connection -> count(connection.begin()));
+        } finally {
+            scheduleNext();
+        }
+    }
+
+    private void count(SslHandler tls) {
+        inProgress++;
+        Future<?> overdue = loop.schedule(this::uncount, COUNTED_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = tls.handshakeFuture().addListener(ended -> {
+            if (overdue.cancel(false)) {
+                uncount();
+            }
+        });
+    }
+
+    private void uncount() {
+        inProgress--;
+        scheduleNext();
+    }
+
+    /** Closes the connections that no server has received yet. */
+    public void stop(long maxMillis) {
+        thread.stop(maxMillis);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.coordinator.server.tls;
+
+import com.google.common.base.Throwables;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslSessionTicketKey;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslProvider;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Choice of the implementation of TLS: BoringSSL, whose handshakes cost far less, or else the JDK's. */
+final class TlsProviders {
+
+    private static final int P256_BITS = 256;
+    private static final int P384_BITS = 384;
+
+    private TlsProviders() {}
+
+    /** The first call loads the native library, from the folder that {@code io.netty.native.workdir} names by then. */
+    static SslProvider of(TlsMaterial material) {
+        return reasonForJdk(material).isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
+    }
+
+    /** Why BoringSSL isn't used; empty: it is. */
+    static Optional<String> reasonForJdk(TlsMaterial material) {
+        if (!OpenSsl.isAvailable()) {
+            return Optional.of("BoringSSL is not available: "
+                    + Throwables.getRootCause(OpenSsl.unavailabilityCause()).getMessage());
+        }
+        // An authority with another kind of key probably signs such keys for clients, too.
+        return Stream.concat(material.chain().stream(), material.authorities().stream())
+                .filter(certificate -> !isSupported(certificate))
+                .findFirst()
+                .map(certificate -> "the key of " + TlsMaterial.subject(certificate) + " is not RSA, P-256 or P-384");
+    }
+
+    /** BoringSSL resumes a session of TLS 1.3 for two days, whatever its timeout, unless the key of its ticket is gone. */
+    static void forgetSessions(SslContext context) {
+        if (context.isServer() && context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            sessions.setTicketKeys(new OpenSslSessionTicketKey(
+                    random(OpenSslSessionTicketKey.NAME_SIZE),
+                    random(OpenSslSessionTicketKey.HMAC_KEY_SIZE),
+                    random(OpenSslSessionTicketKey.AES_KEY_SIZE)));
+        }
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        new SecureRandom().nextBytes(bytes);
+        return bytes;
+    }
+
+    private static boolean isSupported(X509Certificate certificate) {
+        PublicKey key = certificate.getPublicKey();
+        if (key instanceof ECPublicKey curve) {
+            int bits = curve.getParams().getOrder().bitLength();
+            return bits == P256_BITS || bits == P384_BITS;
+        }
+        return key.getAlgorithm().equals("RSA");
+    }
+}

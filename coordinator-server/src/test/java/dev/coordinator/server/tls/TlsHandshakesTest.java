@@ -1,0 +1,171 @@
+package dev.coordinator.server.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.client.tls.ClientTls;
+import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.TlsHandshakes;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Handshakes on their own thread, in front of a server that echoes. */
+@Timeout(120)
+final class TlsHandshakesTest {
+
+    @TempDir
+    Path folder;
+
+    private final TlsHandshakes handshakes = new TlsHandshakes();
+    private final EventLoops loops = EventLoops.start("echo", 2);
+    private final List<SSLEngine> welcomed = new CopyOnWriteArrayList<>();
+    private final List<String> threads = new CopyOnWriteArrayList<>();
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private Instant now = Instant.now();
+    private ListenerTls tls;
+    private SSLContext client;
+    private int port;
+
+    @BeforeEach
+    void listen() throws Exception {
+        TestAuthority authority = new TestAuthority("An authority");
+        Path ca = authority.writeTo(folder, "ca.crt");
+        authority.node("n1").writeTo(folder, "n1");
+        tls = ListenerTls.open(ListenerTlsTest.sources(folder), () -> now);
+        client = ClientTls.trusting(ca)
+                .showing(folder.resolve("n1.crt"), folder.resolve("n1.key"))
+                .context();
+        Channel listener = new ServerBootstrap()
+                .group(handshakes.group(), loops.group())
+                .channelFactory(loops.tcpServerChannels())
+                .handler(handshakes.acceptor(tls.serverContext(List.of()), (connection, handler) -> {
+                    threads.add(Thread.currentThread().getName());
+                    return welcomed.add(handler.engine());
+                }))
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        threads.add(Thread.currentThread().getName());
+                        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+                                ChannelFuture unused = ctx.writeAndFlush(bytes);
+                            }
+                        });
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .sync()
+                .channel();
+        port = ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        handshakes.stop(1_000);
+        loops.stop(1_000);
+    }
+
+    @Test
+    void serverReceivesAConnectionAfterItsHandshakeOnAnotherThread() {
+        echo(1);
+
+        assertThat(threads).map(name -> name.split("-", -1)[0]).containsExactly("handshake", "echo");
+    }
+
+    /** The client sends at once, so bytes arrive before, while and after the connection moves. */
+    @Test
+    void noByteIsLostWhileAConnectionMoves() {
+        IntStream.range(0, 200).parallel().forEach(i -> echo(1 + i * 150));
+
+        assertThat(welcomed).hasSize(200);
+    }
+
+    @Test
+    void clientsThatNeverFinishDoNotBlockOthers() throws Exception {
+        SSLEngine engine = client.createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        for (int i = 0; i < 300; i++) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            sockets.add(socket);
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+        }
+
+        echo(1);
+
+        for (Socket socket : sockets.subList(0, 300)) {
+            assertThat(socket.getInputStream().read()).as("each gets its turn").isEqualTo(22);
+        }
+        assertThat(welcomed).hasSize(1);
+    }
+
+    /** A resumed session presents no certificate, so it must not outlive that of the client by much. */
+    @Test
+    void sessionIsResumedWithItsCertificateForFiveMinutes() throws Exception {
+        Assumptions.assumeTrue(System.getProperty("os.name").equals("Linux"), "BoringSSL is included for Linux");
+        assertThat(OpenSsl.unavailabilityCause()).isNull();
+
+        for (int round = 0; round < 2; round++) {
+            welcomed.clear();
+            echo(1);
+            echo(1);
+            assertThat(welcomed).map(TlsHandshakesTest::isResumed).containsExactly(false, true);
+            assertThat(welcomed.get(1).getSession().getPeerPrincipal().getName())
+                    .isEqualTo("CN=n1");
+            now = now.plusSeconds(300);
+            tls.tick();
+        }
+    }
+
+    private static boolean isResumed(SSLEngine engine) {
+        return io.netty.internal.tcnative.SSL.isSessionReused(((ReferenceCountedOpenSslEngine) engine).sslPointer());
+    }
+
+    private void echo(int length) {
+        byte[] sent = new byte[length];
+        new SplittableRandom(length).nextBytes(sent);
+        try {
+            SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("localhost", port);
+            sockets.add(socket);
+            socket.setSoTimeout(60_000);
+            socket.setTcpNoDelay(true);
+            for (int from = 0; from < length; from += 3_000) {
+                socket.getOutputStream().write(Arrays.copyOfRange(sent, from, Math.min(length, from + 3_000)));
+            }
+            assertThat(socket.getInputStream().readNBytes(length)).isEqualTo(sent);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
