@@ -168,7 +168,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                     .ifPresent(response::addFindings);
         }
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
-        return response.addAllFindings(NodeFindings.of(response))
+        return response.addAllFindings(NodeFindings.of(response, log.stalled()))
                 .addAllFindings(OutboundFindings.of(
                         response.getNodeId(), nodes.webhooks().get(), security.access()))
                 .build();

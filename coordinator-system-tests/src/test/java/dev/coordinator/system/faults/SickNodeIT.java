@@ -135,6 +135,7 @@ final class SickNodeIT {
             assertThat(cluster.probe(node).lastFailure()).contains("NODE_STALLED");
             assertThat(cluster.page(node, "/readyz")).startsWith("503").contains("makes no progress");
             assertThat(cluster.nodes().process(node).output()).contains("event=stalled cause=" + cause);
+            assertThat(cluster.nodes().status(node).toString()).contains("makes no progress");
         });
     }
 }

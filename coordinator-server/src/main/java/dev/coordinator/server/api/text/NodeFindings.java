@@ -51,8 +51,13 @@ public final class NodeFindings {
 
     /** Returns the findings for a node's status, problems first. */
     public static List<Finding> of(StatusResponseOrBuilder status) {
+        return of(status, false);
+    }
+
+    /** As above, for a node that may be stalled. */
+    public static List<Finding> of(StatusResponseOrBuilder status, boolean isStalled) {
         NodeFindings findings = new NodeFindings(status);
-        findings.checkRole();
+        findings.checkRole(isStalled);
         if (status.getRole() == NodeRole.NODE_ROLE_LEADER) {
             findings.checkQuorum();
         }
@@ -87,13 +92,19 @@ public final class NodeFindings {
                         + "; otherwise stop each node, and run on it: coordinator-server readdress --config FILE");
     }
 
-    private void checkRole() {
+    private void checkRole(boolean isStalled) {
         if (status.getRole() == NodeRole.NODE_ROLE_FAILED) {
             problem(
                     "leader-agreement",
                     self,
                     "stopped after a failure",
                     "on its machine run: journalctl -u coordinator-server -n 100");
+        } else if (isStalled) {
+            problem(
+                    "quorum",
+                    self,
+                    "makes no progress, so the other nodes serve its clients",
+                    "event=stalled in its log names the cause; see \"A node is stalled\" in docs/operate/troubleshoot.md");
         } else if (status.getWaitingToBeAdded()) {
             warn(
                     "change",
