@@ -127,7 +127,7 @@ public final class ProgressRule {
     }
 
     private ProgressVerdict giveUpLeadership(List<NodeInfo> healthy, ProgressSample seen) {
-        long patience = limitNanos * 3 / 4;
+        long patience = limitNanos * 5 / 8; // JRaft gives each attempt one election timeout.
         boolean othersCanElect =
                 isMajority(healthy.size(), seen) && !healthy.stream().allMatch(NodeInfo::draining);
         if (handingOverNanos >= patience && othersCanElect && isSlow()) {

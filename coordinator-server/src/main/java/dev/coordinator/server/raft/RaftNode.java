@@ -393,7 +393,11 @@ public final class RaftNode implements ReplicatedLog {
         node.addReplicatorStateListener(new PeerConnectivityLogger(this::sendRoster));
         directory.markStarted();
         RaftRpcHandlers.register(
-                server, executors.requests(), failureDetector::connectionClosed, currentLeader::recordContact);
+                server,
+                executors.requests(),
+                failureDetector::connectionClosed,
+                currentLeader::recordContact,
+                () -> progressMonitor.progress().stalled());
         peers.registerOn(server);
         listen(settings.bind());
         sampler.start();
@@ -477,8 +481,10 @@ public final class RaftNode implements ReplicatedLog {
         });
     }
 
-    private void stop() {
+    /** Stops without a transfer of leadership. */
+    void stop() {
         stopping = true;
+        progressMonitor.close();
         sampler.close();
         closeQuietly("the connections to peers", peers::close);
         closeQuietly("the raft port", server::shutdown);

@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
@@ -14,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +33,30 @@ final class RaftRpcHandlers {
     /**
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
+     * @param isStalled whether this node must refuse leadership
      */
-    static void register(RpcServer server, Executor executor, Consumer<String> onConnectionClosed, Runnable onRequest) {
+    static void register(
+            RpcServer server,
+            Executor executor,
+            Consumer<String> onConnectionClosed,
+            Runnable onRequest,
+            BooleanSupplier isStalled) {
         AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest);
         server.registerConnectionClosedEventListener(appends);
         server.registerProcessor(appends);
         server.registerProcessor(new RequestVoteRequestProcessor(executor));
-        server.registerProcessor(new TimeoutNowRequestProcessor(executor));
+        server.registerProcessor(new TimeoutNowRequestProcessor(executor) {
+            // JRaft and older releases choose a successor by its log alone.
+            @Override
+            public Message processRequest0(RaftServerService node, TimeoutNowRequest request, RpcRequestClosure done) {
+                return isStalled.getAsBoolean()
+                        ? TimeoutNowResponse.newBuilder()
+                                .setTerm(request.getTerm())
+                                .setSuccess(false)
+                                .build()
+                        : super.processRequest0(node, request, done);
+            }
+        });
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
         server.registerProcessor(new GetFileRequestProcessor(executor));
     }

@@ -36,10 +36,10 @@ final class ProgressRuleTest {
         List<ProgressVerdict> verdicts = hold(cause, 40, true, 2, HEALTHY);
 
         assertThat(verdicts.subList(0, 20)).containsOnly(new ProgressVerdict.Carry());
-        assertThat(verdicts.subList(20, 35))
+        assertThat(verdicts.subList(20, 33))
                 .containsOnly(
                         new ProgressVerdict.HandOver(HEALTHY.get(0)), new ProgressVerdict.HandOver(HEALTHY.get(1)));
-        assertThat(verdicts.subList(35, 40)).containsOnly(new ProgressVerdict.Halt());
+        assertThat(verdicts.subList(33, 40)).containsOnly(new ProgressVerdict.Halt());
         assertThat(rule.stalledBy()).contains(cause);
     }
 
@@ -128,7 +128,7 @@ final class ProgressRuleTest {
         NodeInfo.NodeProgress prompt = new NodeInfo.NodeProgress(Duration.ofHours(1), false);
         NodeInfo drained = info("n2", true).with(prompt);
 
-        assertThat(hold(StallCause.DISK, 35, true, 2, List.of(drained, HEALTHY.get(1))))
+        assertThat(hold(StallCause.DISK, 33, true, 2, List.of(drained, HEALTHY.get(1))))
                 .containsOnly(new ProgressVerdict.Carry(), new ProgressVerdict.HandOver(HEALTHY.get(1)));
         assertThat(hold(
                         StallCause.DISK,

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of a real Raft group whose apply thread is blocked. */
 final class StalledNodeTest {
@@ -55,8 +56,9 @@ final class StalledNodeTest {
         }
     }
 
-    @Test
-    void stalledFollowerDoesNotBecomeLeader() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stalledFollowerDoesNotBecomeLeader(boolean isElection) throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
             NodeId leader = group.awaitLeader();
             // The first by name, which would be the first to stand for election.
@@ -64,15 +66,23 @@ final class StalledNodeTest {
                     .filter(node -> !node.equals(leader))
                     .findFirst()
                     .orElseThrow();
+            List<String> eventsBefore = group.stateMachine(sick).events();
             block(group, sick);
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> group.node(sick).status().stalled());
 
-            group.stop(leader);
+            if (isElection) {
+                group.stopAbruptly(leader);
+            } else {
+                group.stop(leader);
+            }
 
             NodeId next = awaitLeaderOtherThan(group, leader);
             assertThat(next).isNotEqualTo(sick);
-            assertThat(group.node(sick).status().role()).isNotEqualTo(ReplicatedLog.LogStatus.RaftRole.LEADER);
+            group.stateMachine(sick).unblock();
+            group.appendMany("after", 1);
+            group.awaitEverywhere(List.of("blocking", "after0"));
+            assertThat(group.stateMachine(sick).events()).isEqualTo(eventsBefore);
         }
     }
 

@@ -163,6 +163,11 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
+    /** Stops a node that chooses no successor, so that the others hold an election. */
+    void stopAbruptly(NodeId node) {
+        Optional.ofNullable(running.remove(node)).orElseThrow().stop();
+    }
+
     /** Stops all nodes at once, so that none waits for a quorum of nodes that stopped before it. */
     void stopAll() {
         running.keySet().parallelStream().forEach(this::stop);
