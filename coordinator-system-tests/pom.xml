@@ -237,6 +237,27 @@
       </build>
     </profile>
 
+    <!-- mvn -B verify -DskipTests -Psite -pl coordinator-system-tests -am: instances with a TLS connection each, beside
+         etcd 3.5, which must be in PATH; needs a quarter of an hour and 10,000 file descriptors; prints lines that begin
+         with SITE. -->
+    <profile>
+      <id>site</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/SiteFigures.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- mvn -B verify -DskipTests -Pscale -pl coordinator-system-tests -am: measures clusters with 1,000 to 1,000,000
          instances in a quarter of an hour; prints lines that begin with SCALE. -Dscale.pools=334,33334 chooses other
          sizes, in pools of three. -->

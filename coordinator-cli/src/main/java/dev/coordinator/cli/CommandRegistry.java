@@ -11,6 +11,7 @@ import dev.coordinator.cli.bench.BenchCommand;
 import dev.coordinator.cli.bench.CheckInBenchCommand;
 import dev.coordinator.cli.bench.FailoverBenchCommand;
 import dev.coordinator.cli.bench.RegistrationBenchCommand;
+import dev.coordinator.cli.bench.SiteBenchCommand;
 import dev.coordinator.cli.bench.WatcherBenchCommand;
 import dev.coordinator.cli.bundle.BundleCommand;
 import dev.coordinator.cli.bundle.DebugCommand;
@@ -135,6 +136,7 @@ final class CommandRegistry {
                 "bench",
                 () -> group(
                         new BenchCommand(),
+                        new SiteBenchCommand(),
                         new CheckInBenchCommand(),
                         new RegistrationBenchCommand(),
                         new FailoverBenchCommand(),

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
         },
         footer = {
             "",
+            "  coordctl bench site",
             "  coordctl bench check-ins",
             "  coordctl bench failover --by death",
         })

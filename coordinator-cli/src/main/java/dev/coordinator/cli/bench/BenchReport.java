@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param time duration of the measurement
  * @param nodes resource usage of each node
  * @param ownCpu processor time that coordctl used
+ * @param figures further results of one kind of benchmark
  */
 record BenchReport(
         String what,
@@ -43,12 +44,40 @@ record BenchReport(
         Duration time,
         LatencyRecorder latencyRecorder,
         List<NodeUsage> nodes,
-        Duration ownCpu) {
+        Duration ownCpu,
+        List<Figure> figures) {
 
     private static final double MICROS = 1e6;
 
     BenchReport {
         nodes = List.copyOf(nodes);
+        figures = List.copyOf(figures);
+    }
+
+    BenchReport(
+            String what,
+            String noun,
+            Duration time,
+            LatencyRecorder latencies,
+            List<NodeUsage> nodes,
+            Duration ownCpu) {
+        this(what, noun, time, latencies, nodes, ownCpu, List.of());
+    }
+
+    /** Result with its key and value for JSON, and its line for people. */
+    record Figure(String key, double value, String line) {
+
+        static Figure count(String key, String label, long count) {
+            return new Figure(key, (double) count, label + ": " + count);
+        }
+
+        static Figure time(String key, String label, Duration time) {
+            return new Figure(key, time.toMillis() / 1e3, label + ": " + LatencyFormat.of(time.toNanos()));
+        }
+    }
+
+    BenchReport with(List<Figure> more) {
+        return new BenchReport(what, noun, time, latencyRecorder, nodes, ownCpu, more);
     }
 
     double perSecond() {
@@ -72,6 +101,7 @@ record BenchReport(
         latencyRecorder.failures().entrySet().stream()
                 .sorted((one, other) -> Long.compare(other.getValue(), one.getValue()))
                 .forEach(failure -> lines.addAll(layout.lines("  " + failure.getValue() + " x " + failure.getKey())));
+        figures.forEach(figure -> lines.addAll(layout.lines("  " + figure.line())));
         lines.add("");
         lines.addAll(latencies().lines(layout));
         if (!nodes.isEmpty()) {
@@ -125,8 +155,9 @@ record BenchReport(
 
     /** The report for scripts: numbers are JSON numbers, times are in milliseconds. */
     Struct json() {
-        return Struct.newBuilder()
-                .putFields("what", Values.of(what))
+        Struct.Builder json = Struct.newBuilder();
+        figures.forEach(figure -> json.putFields(figure.key(), Values.of(figure.value())));
+        return json.putFields("what", Values.of(what))
                 .putFields("seconds", Values.of(seconds(time)))
                 .putFields("perSecond", Values.of(perSecond()))
                 .putFields("answered", Values.of((double) latencyRecorder.responses()))

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.cli.bench.CheckInClient.HttpCheckInClient;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;

@@ -95,6 +95,11 @@ public final class CheckInBenchCommand extends CliCommand {
         if ((callStyle == CallStyle.http) != (http != null)) {
             throw new UsageException("--by http and --http must be used together.");
         }
+        return httpPorts(http);
+    }
+
+    /** Reads the value of --http. */
+    static List<TcpEndpoint> httpPorts(@Nullable String http) {
         try {
             return Optional.ofNullable(http).stream()
                     .flatMap(text -> Endpoint.parseAll(text).stream())

@@ -20,6 +20,7 @@ final class SimulatedInstance {
     private long handle;
     private long epoch;
     private long nonce;
+    private CheckInResponse lastResponse = CheckInResponse.getDefaultInstance();
     private boolean waiting;
     private volatile long dueNanos;
 
@@ -81,7 +82,12 @@ final class SimulatedInstance {
                         .build();
     }
 
+    CheckInResponse lastResponse() {
+        return lastResponse;
+    }
+
     void applyResponse(CheckInResponse response) {
+        lastResponse = response;
         handle = response.getHandle();
         epoch = holds(response.getRole()) ? response.getEpoch() : 0;
         nonce = response.getNonce();

@@ -14,6 +14,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -125,6 +126,11 @@ public final class CommandContext {
     /** Token that authenticates coordctl to the nodes, if there is one. */
     public Optional<ClientToken> token() {
         return resolved.token();
+    }
+
+    /** TLS for connections to nodes; empty: plain text. */
+    public Optional<ClientTls> tls() {
+        return resolved.tls();
     }
 
     /** Returns a token that is read from the file again for each use. The file may be in UTF-16, and have quotes. */

@@ -1,7 +1,9 @@
 package dev.coordinator.cli.bench;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import dev.coordinator.gateway.http.RawMarshaller;
 import io.grpc.MethodDescriptor;
@@ -48,6 +50,23 @@ final class ComparisonProtocol {
 
     static byte[] grant(long lease, long ttlSeconds) {
         return message(GRANT_TTL, ttlSeconds, GRANT_ID, lease);
+    }
+
+    static MethodDescriptor<byte[], byte[]> campaign() {
+        return method(MethodType.UNARY, "v3electionpb.Election/Campaign");
+    }
+
+    /** Fields: the name of the election, and the lease. */
+    static byte[] campaign(String election, long lease) {
+        return UnknownFieldSet.newBuilder()
+                .addField(
+                        1,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(ByteString.copyFromUtf8(election))
+                                .build())
+                .addField(2, UnknownFieldSet.Field.newBuilder().addVarint(lease).build())
+                .build()
+                .toByteArray();
     }
 
     /** Whether a keep-alive has renewed the lease. */

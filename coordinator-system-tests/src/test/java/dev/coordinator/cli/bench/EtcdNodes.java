@@ -2,8 +2,10 @@ package dev.coordinator.cli.bench;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.testing.FreePorts;
 import io.grpc.CallOptions;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -28,7 +31,11 @@ final class EtcdNodes implements AutoCloseable {
     private final List<Integer> ports = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
-    EtcdNodes(Path folder) throws IOException {
+    private final Optional<ClientTls> tls;
+
+    /** @param tls files for mutual TLS, of the nodes and their clients; empty: plain text */
+    EtcdNodes(Path folder, Optional<ClientTls> tls) throws IOException {
+        this.tls = tls;
         List<Integer> peers =
                 IntStream.range(0, COUNT).mapToObj(node -> FreePorts.draw()).toList();
         String cluster = IntStream.range(0, COUNT)
@@ -36,15 +43,17 @@ final class EtcdNodes implements AutoCloseable {
                 .collect(Collectors.joining(","));
         for (int node = 0; node < COUNT; node++) {
             ports.add(FreePorts.draw());
-            processes.add(new ProcessBuilder(
-                            "etcd",
-                            "--name=e" + node,
-                            "--data-dir=" + folder.resolve("etcd-" + node),
-                            "--listen-client-urls=" + url(ports.get(node)),
-                            "--advertise-client-urls=" + url(ports.get(node)),
-                            "--listen-peer-urls=" + url(peers.get(node)),
-                            "--initial-advertise-peer-urls=" + url(peers.get(node)),
-                            "--initial-cluster=" + cluster)
+            List<String> command = new ArrayList<>(List.of(
+                    "etcd",
+                    "--name=e" + node,
+                    "--data-dir=" + folder.resolve("etcd-" + node),
+                    "--listen-client-urls=" + url(ports.get(node)),
+                    "--advertise-client-urls=" + url(ports.get(node)),
+                    "--listen-peer-urls=" + url(peers.get(node)),
+                    "--initial-advertise-peer-urls=" + url(peers.get(node)),
+                    "--initial-cluster=" + cluster));
+            tls.ifPresent(files -> command.addAll(tlsOptions(files)));
+            processes.add(new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("etcd-" + node + ".log").toFile())
                     .start());
@@ -52,26 +61,43 @@ final class EtcdNodes implements AutoCloseable {
         await("a leader of etcd")
                 .atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(() -> addresses().stream().anyMatch(EtcdNodes::leads));
+                .until(() -> addresses().stream().anyMatch(this::leads));
     }
 
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    private String url(int port) {
+        return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
-    private List<String> addresses() {
+    /** With a port of its own for HTTP, etcd serves gRPC directly, which costs less. */
+    private List<String> tlsOptions(ClientTls files) {
+        List<String> options =
+                new ArrayList<>(List.of("--log-level=warn", "--listen-client-http-urls=" + url(FreePorts.draw())));
+        for (String prefix : List.of("--", "--peer-")) {
+            options.add(prefix + "cert-file=" + files.own().orElseThrow().certificate());
+            options.add(prefix + "key-file=" + files.own().orElseThrow().key());
+            options.add(prefix + "trusted-ca-file=" + files.authorities().orElseThrow());
+            options.add(prefix + "client-cert-auth");
+        }
+        return options;
+    }
+
+    List<ProcessHandle> processes() {
+        return processes.stream().map(Process::toHandle).toList();
+    }
+
+    List<String> addresses() {
         return ports.stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
     String leader() {
-        return addresses().stream().filter(EtcdNodes::leads).findFirst().orElseThrow();
+        return addresses().stream().filter(this::leads).findFirst().orElseThrow();
     }
 
     List<String> followers() {
         return addresses().stream().filter(address -> !leads(address)).toList();
     }
 
-    private static boolean leads(String address) {
+    private boolean leads(String address) {
         byte[] status = ask(address, STATUS, List.of(new byte[0])).get(0);
         return ComparisonProtocol.number(status, 4) == ComparisonProtocol.number(status, 1, 2);
     }
@@ -87,9 +113,10 @@ final class EtcdNodes implements AutoCloseable {
                         .toList());
     }
 
-    private static List<byte[]> ask(String address, MethodDescriptor<byte[], byte[]> method, List<byte[]> questions) {
-        ManagedChannel channel =
-                NettyChannelBuilder.forTarget(address).usePlaintext().build();
+    private List<byte[]> ask(String address, MethodDescriptor<byte[], byte[]> method, List<byte[]> questions) {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(
+                        address, tls.map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create))
+                .build();
         try {
             return questions.stream()
                     .map(question -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, question))

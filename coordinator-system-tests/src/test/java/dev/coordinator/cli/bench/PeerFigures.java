@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -48,7 +49,7 @@ final class PeerFigures {
 
     @BeforeEach
     void start() throws Exception {
-        etcd = new EtcdNodes(folder);
+        etcd = new EtcdNodes(folder, Optional.empty());
         int port = FreePorts.draw();
         echoing = "127.0.0.1:" + port;
         nodes = new BenchNodes(folder, Map.of());

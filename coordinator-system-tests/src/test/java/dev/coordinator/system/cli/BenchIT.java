@@ -84,6 +84,23 @@ class BenchIT {
                 "0");
         assertThat(number(byHttp, "answered")).isGreaterThan(8);
         assertThat(number(byHttp, "failed")).isZero();
+        JsonObject site = bench(
+                "site",
+                "--http",
+                http,
+                "--instances",
+                "30",
+                "--ramp",
+                "0",
+                "--warm-up",
+                "0",
+                "--interval",
+                "100ms",
+                "--duration",
+                "2s");
+        assertThat(number(site, "answered")).isPositive();
+        assertThat(number(site, "primaries")).isEqualTo(10);
+        assertThat(number(site, "lostLeases")).isZero();
         JsonObject paced = bench(
                 "check-ins",
                 "--pools",

@@ -231,6 +231,22 @@ class EveryCommandIT {
         expect(0, "\\b15\\b", with(few, "bench", "registration"));
         expect(0, "\\b2\\b", "bench", "failover", "--among-others", "--moves", "2");
         expect(0, "\\b15\\b", with(few, "bench", "watchers", "--watchers", "3"));
+        expect(
+                0,
+                "lost leases: 0",
+                "bench",
+                "site",
+                "--among-others",
+                "--instances",
+                "6",
+                "--ramp",
+                "0",
+                "--warm-up",
+                "0",
+                "--interval",
+                "100ms",
+                "--duration",
+                "2s");
         expect(0, "", "bench", "clean");
     }
 

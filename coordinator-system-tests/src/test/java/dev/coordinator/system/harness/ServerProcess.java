@@ -113,6 +113,10 @@ public final class ServerProcess {
         return process.info().startInstant().orElseThrow();
     }
 
+    public ProcessHandle handle() {
+        return process.toHandle();
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }

@@ -54,6 +54,7 @@ public final class ThreeNodes {
     private boolean observed;
     private String more = "";
     private boolean guarded;
+    private boolean isMutual;
     private Starter starter = (node, configuration, output) -> ServerProcess.start(configuration, output, release);
 
     /** Starts the first process of a node. */
@@ -94,6 +95,17 @@ public final class ThreeNodes {
         List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
         authority.writeTo(folder, "ca.crt");
         return start(folder, ports, "three-nodes-" + ports.get(0), Optional.of(authority), "bootstrap");
+    }
+
+    /** Cluster as a site runs it: clients need a certificate, and Java has the options of the launch script. */
+    public static ThreeNodes ofSite(Path folder, TestAuthority authority) throws IOException, InterruptedException {
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
+        authority.writeTo(folder, "ca.crt");
+        authority.node("client").writeTo(folder, "client");
+        ThreeNodes cluster = new ThreeNodes(folder, "site-" + ports.get(0), ports, Optional.of(authority));
+        cluster.isMutual = true;
+        cluster.starter = (node, configuration, output) -> ServerProcess.start(configuration, output, "");
+        return cluster.start("bootstrap");
     }
 
     /** Cluster with TLS that takes snapshots as often as possible and exports metrics of single pools. */
@@ -216,7 +228,8 @@ public final class ThreeNodes {
 
     /** For clients of a cluster with TLS. */
     public ClientTls tls() {
-        return ClientTls.trusting(folder.resolve("ca.crt"));
+        ClientTls trusting = ClientTls.trusting(folder.resolve("ca.crt"));
+        return isMutual ? trusting.showing(folder.resolve("client.crt"), folder.resolve("client.key")) : trusting;
     }
 
     private Path file(int node, String kind) {
@@ -255,7 +268,9 @@ public final class ThreeNodes {
         yaml.append("http:\n  listen: ").append(http(node)).append('\n');
         if (authority.isPresent()) {
             String pair = "certificate: %s, key: %s".formatted(file(node, "crt"), file(node, "key"));
-            yaml.append("api: {tls: {").append(pair).append("}");
+            yaml.append("api: {tls: {").append(pair);
+            yaml.append(isMutual ? ", client_auth: required, client_ca: " + folder.resolve("ca.crt") : "")
+                    .append("}");
             yaml.append(guarded ? ", access: " + folder.resolve("access.yaml") : "")
                     .append("}\n");
             yaml.append(guarded ? "log: {audit_file: " + file(node, "audit") + "}\n" : "");

@@ -1,0 +1,87 @@
+package dev.coordinator.cli.bench;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleConsumer;
+import java.util.function.Predicate;
+
+/** Load of a site: instances with a connection each, three in a pool, at the pace that the cluster asks for. */
+final class Site implements AutoCloseable {
+
+    static final int INSTANCES_PER_POOL = 3;
+
+    private static final long LOOK_MILLIS = 100;
+
+    private final EventLoopGroup loops = new NioEventLoopGroup(
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("site", true));
+    private final SiteTally tally = new SiteTally(System.nanoTime());
+    private final List<SiteInstance> instances = new ArrayList<>();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+
+    /**
+     * Starts the instances.
+     *
+     * @param prefix of the pools
+     * @param ramp time over which they start
+     * @param maxInterval after which an instance checks in at the latest
+     */
+    Site(String prefix, int count, int nodes, SiteInstance.Connector connector, Duration ramp, Duration maxInterval) {
+        for (int number = 0; number < count; number++) {
+            SimulatedInstance identity = new SimulatedInstance(
+                    prefix + number / INSTANCES_PER_POOL,
+                    Integer.toString(number + 1),
+                    ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+            SiteInstance instance =
+                    new SiteInstance(number, identity, nodes, connector, loops.next(), tally, maxInterval);
+            instances.add(instance);
+            instance.start(ramp.toNanos() / count * number);
+        }
+    }
+
+    int pools() {
+        return (instances.size() + INSTANCES_PER_POOL - 1) / INSTANCES_PER_POOL;
+    }
+
+    SiteTotals totals() {
+        return tally.totals(System.nanoTime());
+    }
+
+    /**
+     * Lets the instances run until the time is over, the condition holds or the site is stopped.
+     *
+     * @param progress receives the part of the time that has passed
+     * @return latencies and failures since the previous call
+     */
+    LatencyRecorder run(Duration time, Predicate<SiteTotals> until, DoubleConsumer progress) {
+        long began = System.nanoTime();
+        for (long left = time.toNanos(); left > 0; left = time.toNanos() - (System.nanoTime() - began)) {
+            long look = Math.min(left, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+            if (until.test(totals()) || Uninterruptibles.awaitUninterruptibly(stopped, look, TimeUnit.NANOSECONDS)) {
+                break;
+            }
+            progress.accept(1 - (double) left / time.toNanos());
+        }
+        return tally.endPhase();
+    }
+
+    /** Ends all waiting. Thread-safe. */
+    void stop() {
+        stopped.countDown();
+    }
+
+    @Override
+    public void close() {
+        instances.forEach(SiteInstance::stop);
+        // The quiet period lets the channels close.
+        loops.shutdownGracefully(500, 20_000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+}
