@@ -1,5 +1,7 @@
 package dev.coordinator.common.net;
 
+import java.util.List;
+import java.util.ArrayList;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,7 +18,9 @@ import java.util.function.Predicate;
  */
 final class HandshakeQueue<T> {
 
-    private final Deque<String> turns = new ArrayDeque<>();
+    private record Turn<T>(String address, Deque<T> waiting) {}
+
+    private final Deque<Turn<T>> turns = new ArrayDeque<>();
     private final Map<String, Deque<T>> byAddress = new HashMap<>();
     private final Predicate<T> isGone;
 
@@ -26,37 +30,57 @@ final class HandshakeQueue<T> {
     }
 
     void add(String address, T connection) {
-        Deque<T> waiting = byAddress.get(address);
-        if (waiting == null) {
+        Deque<T> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
+        dropGone(waiting);
+        // A client that has given up and tries again is new. Its earlier turn stays empty.
+        if (waiting.isEmpty()) {
             waiting = new ArrayDeque<>(1);
             byAddress.put(address, waiting);
-            turns.addFirst(address);
+            turns.addFirst(new Turn<>(address, waiting));
         }
         waiting.addFirst(connection);
     }
 
-    /** Removes the next connection that is still open. */
-    Optional<T> poll() {
-        for (String address = turns.poll(); address != null; address = turns.poll()) {
-            Deque<T> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
-            T next = waiting.poll();
-            if (waiting.isEmpty()) {
-                byAddress.remove(address);
-            } else {
-                turns.addLast(address);
+    /**
+     * Removes the next connection that is still open.
+     *
+     * @param admit whether a connection of this address may begin; if so, the caller receives one
+     */
+    Optional<T> poll(Predicate<String> admit) {
+        List<Turn<T>> refused = new ArrayList<>();
+        T next = null;
+        while (next == null && !turns.isEmpty()) {
+            Turn<T> turn = turns.removeFirst();
+            Deque<T> waiting = turn.waiting();
+            dropGone(waiting);
+            if (!waiting.isEmpty() && !admit.test(turn.address())) {
+                refused.add(turn);
+                continue;
             }
-            if (next != null && !isGone.test(next)) {
-                return Optional.of(next);
+            next = waiting.poll();
+            if (waiting.isEmpty()) {
+                byAddress.remove(turn.address(), waiting);
+            } else {
+                turns.addLast(turn);
             }
         }
-        return Optional.empty();
+        for (int i = refused.size() - 1; i >= 0; i--) {
+            turns.addFirst(refused.get(i));
+        }
+        return Optional.ofNullable(next);
+    }
+
+    private void dropGone(Deque<T> waiting) {
+        while (!waiting.isEmpty() && isGone.test(waiting.getFirst())) {
+            waiting.removeFirst();
+        }
     }
 
     /** Forgets closed connections. While newer ones keep arriving, {@link #poll} never reaches them. */
     void removeGone() {
         byAddress.values().forEach(waiting -> waiting.removeIf(isGone));
         byAddress.values().removeIf(Deque::isEmpty);
-        turns.removeIf(address -> !byAddress.containsKey(address));
+        turns.removeIf(turn -> turn.waiting().isEmpty());
     }
 
     boolean isEmpty() {

@@ -37,6 +37,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
 
     private final ChannelHandlerContext listener;
     private final Channel channel;
+    private final String address;
     private final SslContext context;
     private final BiPredicate<Channel, SslHandler> isWelcome;
     private final TlsHandshakes handshakes;
@@ -46,6 +47,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     private ByteBuf early = Unpooled.buffer(0);
 
     private Phase phase = Phase.SILENT;
+    private Runnable onEnd = () -> {};
 
     NewTlsConnection(
             ChannelHandlerContext listener,
@@ -55,10 +57,16 @@ final class NewTlsConnection extends ChannelDuplexHandler {
             TlsHandshakes handshakes) {
         this.listener = listener;
         this.channel = channel;
+        this.address = RemoteAddress.quotaKey(RemoteAddress.of(channel.remoteAddress()));
         this.context = context;
         this.isWelcome = isWelcome;
         this.handshakes = handshakes;
         this.deadline = listener.executor().schedule(() -> close(channel), HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The address of the client, as limits count it. */
+    String address() {
+        return address;
     }
 
     boolean isGone() {
@@ -77,7 +85,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
             close(channel);
         } else if (phase == Phase.SILENT && hasFirstRecord()) {
             phase = Phase.WAITING;
-            handshakes.enqueue(RemoteAddress.quotaKey(RemoteAddress.of(channel.remoteAddress())), this);
+            handshakes.enqueue(this);
         }
     }
 
@@ -93,13 +101,14 @@ final class NewTlsConnection extends ChannelDuplexHandler {
                         || early.readableBytes() >= RECORD_HEADER_BYTES + early.getUnsignedShort(3));
     }
 
-    SslHandler begin() {
+    /** @param onEnd runs, on any thread, when the server has the connection or it is closed */
+    void begin(Runnable onEnd) {
+        this.onEnd = onEnd;
         phase = Phase.HANDSHAKING;
         SslHandler tls = context.newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(tls, new BehindTls(tls));
         channel.pipeline().fireChannelRead(takeEarly()).fireChannelReadComplete();
-        return tls;
     }
 
     private ByteBuf takeEarly() {
@@ -137,6 +146,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext ctx) {
         deadline.cancel(false);
         early = Unpooled.buffer(0);
+        onEnd.run();
         ctx.fireChannelInactive();
     }
 
@@ -190,6 +200,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
                     ctx.fireChannelRead(takeEarly()).fireChannelReadComplete();
                 }
                 channel.pipeline().remove(this);
+                onEnd.run();
             }
         }
 

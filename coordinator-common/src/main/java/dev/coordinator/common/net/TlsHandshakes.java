@@ -1,5 +1,6 @@
 package dev.coordinator.common.net;
 
+import io.netty.util.concurrent.Promise;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,18 +20,21 @@ import java.util.function.BiPredicate;
  */
 public final class TlsHandshakes {
 
-    /** Handshakes that have begun and wait for the client. Enough for 2,000 per second with round trips of 60 ms. */
-    static final int MAX_IN_PROGRESS = 128;
+    /**
+     * Connections between the begin of their handshake and their arrival at the server. Enough for 1,000 per second with
+     * round trips of 60 ms. If clients or the server are slow, fewer begin, so that those that have begun finish in time.
+     */
+    private static final int MAX_IN_PROGRESS = 128;
 
     /** After this time a handshake no longer counts, so that clients that never finish can't block the others. */
-    private static final long COUNTED_MILLIS = 500;
+    private static final long COUNTED_MILLIS = 3_000;
 
     private static final long SWEEP_SECONDS = 5;
 
     private final EventLoops thread = EventLoops.start("handshake", 1);
     private final EventLoop loop = thread.group().next();
     private final HandshakeQueue<NewTlsConnection> waiting = new HandshakeQueue<>(NewTlsConnection::isGone);
-    private int inProgress;
+    private final FairQuota inProgress = new FairQuota(MAX_IN_PROGRESS);
     private boolean isScheduled;
 
     public TlsHandshakes() {
@@ -60,14 +64,14 @@ public final class TlsHandshakes {
     }
 
     /** The client's first message has arrived. */
-    void enqueue(String address, NewTlsConnection connection) {
-        waiting.add(address, connection);
+    void enqueue(NewTlsConnection connection) {
+        waiting.add(connection.address(), connection);
         scheduleNext();
     }
 
     /** One handshake begins in each turn of the loop. In between it finishes others, and notices who has gone. */
     private void scheduleNext() {
-        if (!isScheduled && inProgress < MAX_IN_PROGRESS && !waiting.isEmpty() && !loop.isShuttingDown()) {
+        if (!isScheduled && inProgress.inUse() < MAX_IN_PROGRESS && !waiting.isEmpty() && !loop.isShuttingDown()) {
             isScheduled = true;
             var unused = loop.schedule(this::beginNext, 0, TimeUnit.NANOSECONDS);
         }
@@ -75,26 +79,19 @@ public final class TlsHandshakes {
 
     private void beginNext() {
         isScheduled = false;
-        try {
-            waiting.poll().ifPresent(connection -> count(connection.begin()));
-        } finally {
+        waiting.poll(inProgress::tryAcquire).ifPresent(this::begin);
+    }
+
+    private void begin(NewTlsConnection connection) {
+        Promise<Boolean> ended = loop.newPromise();
+        Future<?> overdue = loop.schedule(() -> ended.trySuccess(true), COUNTED_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = ended.addListener(any -> {
+            overdue.cancel(false);
+            inProgress.release(connection.address());
             scheduleNext();
-        }
-    }
-
-    private void count(SslHandler tls) {
-        inProgress++;
-        Future<?> overdue = loop.schedule(this::uncount, COUNTED_MILLIS, TimeUnit.MILLISECONDS);
-        var unused = tls.handshakeFuture().addListener(ended -> {
-            if (overdue.cancel(false)) {
-                uncount();
-            }
         });
-    }
-
-    private void uncount() {
-        inProgress--;
         scheduleNext();
+        connection.begin(() -> ended.trySuccess(true));
     }
 
     /** Closes the connections that no server has received yet. */

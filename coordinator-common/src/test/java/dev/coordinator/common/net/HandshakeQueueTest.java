@@ -33,6 +33,25 @@ final class HandshakeQueueTest {
         assertThat(drain()).containsExactly("f3", "s", "f2", "f1");
     }
 
+    @Test
+    void addressAtItsLimitKeepsItsPlaceAndLetsOthersPass() {
+        Stream.of("a", "b", "c").forEach(name -> queue.add(name, name));
+
+        assertThat(queue.poll("a"::equals)).contains("a");
+        assertThat(queue.poll("a"::equals)).isEmpty();
+        assertThat(drain()).containsExactly("c", "b");
+    }
+
+    @Test
+    void clientThatTriesAgainIsNew() {
+        queue.add("a", "a1");
+        queue.add("b", "b1");
+        gone.add("a1");
+        queue.add("a", "a2");
+
+        assertThat(drain()).containsExactly("a2", "b1");
+    }
+
     /** Three times as many arrive as are served, and each gives up after 50 turns. */
     @Test
     void underOverloadThoseServedHaveHardlyWaited() {
@@ -41,7 +60,7 @@ final class HandshakeQueueTest {
                 queue.add(turn + "/" + i, turn + "/" + i);
                 gone.add((turn - 50) + "/" + i);
             }
-            assertThat(queue.poll().orElseThrow()).startsWith(turn + "/");
+            assertThat(queue.poll(address -> true).orElseThrow()).startsWith(turn + "/");
         }
     }
 
@@ -60,7 +79,7 @@ final class HandshakeQueueTest {
                 } else if (action == 7) {
                     queue.removeGone();
                 } else {
-                    boolean isRight = queue.poll().map(open::remove).orElse(open.isEmpty());
+                    boolean isRight = queue.poll(address -> true).map(open::remove).orElse(open.isEmpty());
                     assertThat(isRight).as("seed %d", seed).isTrue();
                 }
             }
@@ -69,7 +88,7 @@ final class HandshakeQueueTest {
     }
 
     private List<String> drain() {
-        return Stream.generate(queue::poll)
+        return Stream.generate(() -> queue.poll(address -> true))
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
                 .toList();

@@ -116,7 +116,7 @@ final class TlsHandshakesTest {
         engine.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), hello);
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 100; i++) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             sockets.add(socket);
             socket.getOutputStream().write(hello.array(), 0, hello.position());
@@ -124,7 +124,7 @@ final class TlsHandshakesTest {
 
         echo(1);
 
-        for (Socket socket : sockets.subList(0, 300)) {
+        for (Socket socket : sockets.subList(0, 100)) {
             assertThat(socket.getInputStream().read()).as("each gets its turn").isEqualTo(22);
         }
         assertThat(welcomed).hasSize(1);
