@@ -1,6 +1,5 @@
 package dev.coordinator.common.net;
 
-import io.netty.util.concurrent.Promise;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Promise;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -29,6 +29,7 @@ public final class TlsHandshakes {
     /** After this time a handshake no longer counts, so that clients that never finish can't block the others. */
     private static final long COUNTED_MILLIS = 3_000;
 
+    private static final int CROWD = 16;
     private static final long SWEEP_SECONDS = 5;
 
     private final EventLoops thread = EventLoops.start("handshake", 1);
@@ -61,6 +62,11 @@ public final class TlsHandshakes {
                 var unused = loop.register(channel);
             }
         };
+    }
+
+    /** Whether many clients connect at the moment. */
+    public boolean isCrowded() {
+        return inProgress.inUse() > CROWD;
     }
 
     /** The client's first message has arrived. */

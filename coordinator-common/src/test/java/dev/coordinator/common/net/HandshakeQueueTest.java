@@ -79,7 +79,8 @@ final class HandshakeQueueTest {
                 } else if (action == 7) {
                     queue.removeGone();
                 } else {
-                    boolean isRight = queue.poll(address -> true).map(open::remove).orElse(open.isEmpty());
+                    boolean isRight =
+                            queue.poll(address -> true).map(open::remove).orElse(open.isEmpty());
                     assertThat(isRight).as("seed %d", seed).isTrue();
                 }
             }

@@ -12,6 +12,10 @@ public final class CallerHeaders {
     public static final Metadata.Key<String> PEER =
             Metadata.Key.of("coordinator-http-peer", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Present if the caller of a check-in is prepared to wait for seconds, so that it may share a commit with others. */
+    public static final Metadata.Key<String> PATIENT =
+            Metadata.Key.of("coordinator-http-patient", Metadata.ASCII_STRING_MARSHALLER);
+
     /**
      * Instance whose long-polling check-in this call completes. Permission for that check-in is enough for the call.
      */

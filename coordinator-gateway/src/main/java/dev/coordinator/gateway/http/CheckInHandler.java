@@ -39,6 +39,9 @@ final class CheckInHandler implements Route.Handler {
 
     private static final int MAX_JITTER_MILLIS = 450;
 
+    /** A client that offers to wait this long has an interval in which a fifth of a second doesn't matter. */
+    private static final long PATIENT_MILLIS = 5_000;
+
     @SuppressWarnings("unchecked")
     private static final MethodDescriptor<Message, Message> GET_POOL =
             (MethodDescriptor<Message, Message>) (MethodDescriptor<?, ?>) PoolServiceGrpc.getGetPoolMethod();
@@ -93,11 +96,15 @@ final class CheckInHandler implements Route.Handler {
 
         void begin() {
             longPolls.add(longPoll);
+            Metadata headers = CallerHeaders.of(gatewayRequest);
+            if (maxWaitMillis >= PATIENT_MILLIS && !checkIn.getRelease()) {
+                headers.put(CallerHeaders.PATIENT, "");
+            }
             Runnable cancel = RpcHandler.call(
                     channel,
                     rpcRoute.method(),
                     checkIn,
-                    CallerHeaders.of(gatewayRequest),
+                    headers,
                     response -> httpExchange.runInEventLoop(() -> checkInAnswered((CheckInResponse) response)),
                     httpError -> httpExchange.runInEventLoop(() -> finish(GatewayResponse.of(httpError))));
             if (!isFinished) {

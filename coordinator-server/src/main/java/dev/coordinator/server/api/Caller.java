@@ -118,16 +118,22 @@ final class Caller {
      * @param address without a port
      * @param byHttp whether the HTTP gateway makes this call for a client
      * @param certificate verified by TLS
+     * @param isPatient whether its first check-in may wait to share a commit: a long poll, or a connection that came with
+     *     many others
      */
-    record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate) {
+    record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate, boolean isPatient) {
+
+        CallOrigin(String address, boolean byHttp, PresentedCertificate certificate) {
+            this(address, byHttp, certificate, false);
+        }
 
         private static final Attributes.Key<Caller> UNAUTHENTICATED_CALLER = Attributes.Key.create("unknown-caller");
 
         /**
-         * Certificates on their way from the handshake to the gRPC library. A key is the address object of one connection:
+         * Origins on their way from the handshake to the gRPC library. A key is the address object of one connection:
          * an equal address of another connection doesn't find it.
          */
-        private static final Map<SocketAddress, PresentedCertificate> PRESENTED =
+        private static final Map<SocketAddress, CallOrigin> SECURED =
                 new MapMaker().weakKeys().makeMap();
 
         /** Determines the origin once for each connection. */
@@ -135,11 +141,10 @@ final class Caller {
             @Override
             public Attributes transportReady(Attributes attributes) {
                 SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-                PresentedCertificate presented = remote == null ? null : PRESENTED.remove(remote);
-                CallOrigin callOrigin = new CallOrigin(
-                        RemoteAddress.of(remote),
-                        false,
-                        Objects.requireNonNullElse(presented, PresentedCertificate.NONE));
+                CallOrigin secured = remote == null ? null : SECURED.remove(remote);
+                CallOrigin callOrigin = secured != null
+                        ? secured
+                        : new CallOrigin(RemoteAddress.of(remote), false, PresentedCertificate.NONE);
                 return attributes.toBuilder()
                         .set(UNAUTHENTICATED_CALLER, new Caller(callOrigin, Optional.empty()))
                         .build();
@@ -147,8 +152,8 @@ final class Caller {
         };
 
         /** Notes the certificate of a connection that the gRPC library is about to receive. */
-        static void remember(SocketAddress remote, SSLSession session) {
-            PRESENTED.put(remote, certificate(session));
+        static void remember(SocketAddress remote, SSLSession session, boolean cameWithMany) {
+            SECURED.put(remote, new CallOrigin(RemoteAddress.of(remote), false, certificate(session), cameWithMany));
         }
 
         /** Returns the caller as known from the connection, not authenticated. */
@@ -165,7 +170,8 @@ final class Caller {
             return new CallOrigin(
                     Objects.requireNonNullElse(headers.get(CallerHeaders.PEER), "this process"),
                     true,
-                    CallerHeaders.certificate(headers));
+                    CallerHeaders.certificate(headers),
+                    headers.containsKey(CallerHeaders.PATIENT));
         }
 
         /** Returns the client certificate of a TLS session. */

@@ -69,10 +69,11 @@ final class CommandDispatcher {
             Responder<R> responder,
             Class<D> expected,
             ResponseSender<D, R> sender) {
-        QuotaKey quotaKey = Caller.current().quotaKey();
+        Caller caller = Caller.current();
+        boolean urgent = !(caller.origin().byHttp() && caller.origin().isPatient());
         request.ifValid(
                 responder,
-                command -> commandSubmitter.submit(quotaKey, command, new CommandCallback() {
+                command -> commandSubmitter.submit(caller.quotaKey(), command, urgent, new CommandCallback() {
                     @Override
                     public void completed(long logIndex, CommandResult commandResult) {
                         if (expected.isInstance(commandResult)) {

@@ -108,7 +108,10 @@ final class GrpcServer {
         // The library receives connections after their handshake, and takes them for plain text.
         tls.ifPresent(listener -> server.bossEventLoopGroup(handshakes.group()).channelFactory(() -> {
             ServerChannel channel = channels.newChannel();
-            channel.pipeline().addLast(handshakes.acceptor(listener.serverContext(HTTP2), GrpcServer::welcome));
+            channel.pipeline()
+                    .addLast(handshakes.acceptor(
+                            listener.serverContext(HTTP2),
+                            (connection, handler) -> welcome(connection, handler, handshakes.isCrowded())));
             return channel;
         }));
         try {
@@ -118,8 +121,8 @@ final class GrpcServer {
         }
     }
 
-    private static boolean welcome(Channel connection, SslHandler tls) {
-        CallOrigin.remember(connection.remoteAddress(), tls.engine().getSession());
+    private static boolean welcome(Channel connection, SslHandler tls, boolean cameWithMany) {
+        CallOrigin.remember(connection.remoteAddress(), tls.engine().getSession(), cameWithMany);
         return HTTP2.get(0).equals(tls.applicationProtocol());
     }
 

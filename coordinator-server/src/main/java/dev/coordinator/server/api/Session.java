@@ -49,6 +49,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     private final QuotaKey quotaKey;
     private final Set<Long> inFlight = new HashSet<>();
     private final ArrayDeque<SessionResponse> unsent = new ArrayDeque<>();
+    private boolean isNextPatient;
     private boolean halfClosed;
     private boolean ended;
 
@@ -66,6 +67,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.instances = new SessionInstances(services.nudges(), this, maxInstances);
         Caller caller = Caller.current();
         this.quotaKey = caller.quotaKey();
+        this.isNextPatient = caller.origin().isPatient();
         this.authorizer = new SessionAuthorizer(services.authInterceptor(), caller, instances);
     }
 
@@ -178,7 +180,9 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             sendError(id, ApiErrors.limitReached("instances", "instances in one session", instances.maxInstances()));
             return;
         }
-        services.commands().submit(quotaKey, command, instances.isUrgent(command), new CommandCallback() {
+        boolean urgent = !isNextPatient && instances.isUrgent(command);
+        isNextPatient = false;
+        services.commands().submit(quotaKey, command, urgent, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 services.tokenIssuer()

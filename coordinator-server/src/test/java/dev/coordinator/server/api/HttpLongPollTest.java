@@ -52,6 +52,16 @@ final class HttpLongPollTest {
     }
 
     @Test
+    void onlyALongWaitLetsACheckInShareACommit() throws Exception {
+        http.post("/v1/pools/one/instances/a:checkIn" + WAIT);
+        assertThat(node.log.wasUrgent).isFalse();
+        http.post("/v1/pools/two/instances/a:checkIn?wait=1s");
+        assertThat(node.log.wasUrgent).isTrue();
+        http.post("/v1/pools/three/instances/a:checkIn");
+        assertThat(node.log.wasUrgent).isTrue();
+    }
+
+    @Test
     void withoutAChangeTheResponseComesWhenTheWaitEnds() throws Exception {
         JsonObject response = json(http.post(B + "?wait=200ms"));
 

@@ -22,6 +22,9 @@ import java.util.function.Function;
 /** Log of a single node that commits and applies at once, on the submitting thread. Tests make it fail or wait. */
 final class ImmediateLog implements CommandSubmitter, StateReader {
 
+    /** Of the last command. */
+    volatile boolean wasUrgent;
+
     private record PendingCommand(Command command, CommandCallback commandCallback) {}
 
     private final LeaseStateMachine machine = new LeaseStateMachine();
@@ -93,6 +96,7 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
 
     @Override
     public void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback commandCallback) {
+        wasUrgent = urgent;
         Optional<CommandFailure> fails;
         synchronized (this) {
             fails = commandFailure;
