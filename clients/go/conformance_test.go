@@ -7,6 +7,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"reflect"
 	"testing"
 	"time"
 )
@@ -20,8 +21,9 @@ func TestConformance(t *testing.T) {
 	var table struct {
 		Response map[string]any
 		Cases    []struct {
-			Name  string
-			Steps []step
+			Name             string
+			Steps            []step
+			ProgressDeadline float64
 		}
 	}
 	if err := json.Unmarshal(text, &table); err != nil {
@@ -29,7 +31,7 @@ func TestConformance(t *testing.T) {
 	}
 	for _, each := range table.Cases {
 		t.Run(each.Name, func(t *testing.T) {
-			run := newScriptedRun(table.Response)
+			run := newScriptedRun(table.Response, seconds(each.ProgressDeadline))
 			for number, step := range each.Steps {
 				if err := run.check(step); err != nil {
 					t.Fatalf("step %d: %v", number+1, err)
@@ -52,11 +54,17 @@ type step struct {
 	Within, Pass, Silent, Suspend, SetUptime float64
 	For                                      float64
 	To, AtMost                               int
+
+	Unelectable, Update  json.RawMessage
+	Shows                map[string]any
+	Failure, Error       string
+	Progress, FirstFails bool
 }
 
 // scriptedRun is one case: the client with scripted nodes and clocks.
 type scriptedRun struct {
 	response          map[string]any
+	member            Member
 	monotonic, uptime time.Duration
 	clock             *leaseClock
 	machine           *stateMachine
@@ -65,9 +73,9 @@ type scriptedRun struct {
 	grants            []*grant
 }
 
-func newScriptedRun(response map[string]any) *scriptedRun {
-	member := Member{Pool: "billing", Instance: "billing-1"}
-	r := &scriptedRun{response: response, monotonic: 1000 * time.Second, uptime: 5000 * time.Second}
+func newScriptedRun(response map[string]any, progressDeadline time.Duration) *scriptedRun {
+	member := Member{Pool: "billing", Instance: "billing-1", ProgressDeadline: progressDeadline}
+	r := &scriptedRun{response: response, member: member, monotonic: 1000 * time.Second, uptime: 5000 * time.Second}
 	r.clock = newLeaseClock(func() time.Duration { return r.monotonic }, func() time.Duration { return r.uptime })
 	r.machine = newStateMachine(member, []string{"http://n1", "http://n2", "http://n3"}, 5, log.New(io.Discard, "", 0))
 	r.poll()
@@ -92,6 +100,7 @@ func (r *scriptedRun) poll() {
 
 func (r *scriptedRun) advance(duration time.Duration, untilRequest bool) {
 	end := r.monotonic + duration
+	r.poll()
 	for r.monotonic < end && !(untilRequest && len(r.sent) > r.expected) {
 		wake := r.machine.due
 		if waiting := r.machine.inFlight; waiting != nil {
@@ -111,6 +120,8 @@ func (r *scriptedRun) advance(duration time.Duration, untilRequest bool) {
 func (r *scriptedRun) outcome(s step, to *request) {
 	now := r.clock.now()
 	switch {
+	case s.FirstFails && to.node == r.sent[0].node:
+		r.machine.failed(now, to, errors.New("connection refused"))
 	case s.Respond != nil:
 		body := map[string]any{"seq": to.body["seq"]}
 		for _, fields := range []map[string]any{r.response, s.Respond} {
@@ -123,7 +134,9 @@ func (r *scriptedRun) outcome(s step, to *request) {
 	case s.Body != "":
 		r.machine.answered(now, to, 200, "", []byte(s.Body))
 	case s.Status != 0:
-		r.machine.answered(now, to, s.Status, s.RetryAfter, nil)
+		r.machine.answered(now, to, s.Status, s.RetryAfter, []byte(s.Error))
+	case s.Fail == "closed":
+		r.machine.failed(now, to, errClosed)
 	default:
 		r.machine.failed(now, to, errors.New(s.Fail))
 	}
@@ -150,6 +163,9 @@ func (r *scriptedRun) check(s step) error {
 				return errors.New("too many requests")
 			}
 			r.outcome(s, r.sent[len(r.sent)-1])
+			if s.FirstFails && r.machine.failure != "" {
+				return errors.New(r.machine.failure)
+			}
 			r.advance(end-r.monotonic, true)
 		}
 		r.expected = len(r.sent)
@@ -179,7 +195,27 @@ func (r *scriptedRun) check(s step) error {
 		}
 	case s.Suspend != 0 || s.SetUptime != 0:
 		r.uptime += seconds(s.Suspend + s.SetUptime)
+	case s.Unelectable != nil:
+		var reason string
+		if err := json.Unmarshal(s.Unelectable, &reason); err != nil {
+			return err
+		}
+		r.machine.setUnelectable(r.clock.now(), reason)
+	case s.Update != nil:
+		if err := json.Unmarshal(s.Update, &r.member); err != nil {
+			return err
+		}
+		r.machine.update(r.clock.now(), r.member)
+	case s.Progress:
+		r.machine.progress(r.clock.now(), r.machine.grant)
+	case s.Shows != nil:
+		return r.shows(s.Shows)
 	case s.Stopped:
+		var failure error
+		if s.Failure != "" {
+			failure = errors.New(s.Failure)
+		}
+		r.machine.workEnded(r.clock.now(), r.machine.grant, failure)
 		r.machine.stopped(r.clock.now(), r.machine.grant)
 	case s.Leave:
 		r.machine.leave(r.clock.now())
@@ -191,12 +227,33 @@ func (r *scriptedRun) check(s step) error {
 	return nil
 }
 
-func (r *scriptedRun) compare(expected map[string]any, sent *request) error {
+func (r *scriptedRun) shows(expected map[string]any) error {
+	status := r.machine.status(r.clock.now())
+	shown := map[string]any{"role": status.Role, "reason": status.Reason, "fails": status.Failure != ""}
+	if status.Primary != nil {
+		shown["primary"] = status.Primary.Address
+	}
+	if r.machine.grant != nil {
+		shown["signedToken"] = r.machine.grant.signedToken
+	}
 	for name, value := range expected {
-		fine := sent.body[name] == value
+		if shown[name] != value {
+			return fmt.Errorf("%s should be %v: %v", name, value, shown)
+		}
+	}
+	return nil
+}
+
+func (r *scriptedRun) compare(expected map[string]any, sent *request) error {
+	var body map[string]any
+	if text, err := json.Marshal(sent.body); err != nil || json.Unmarshal(text, &body) != nil {
+		return fmt.Errorf("no JSON: %v", sent.body)
+	}
+	for name, value := range expected {
+		fine := reflect.DeepEqual(body[name], value)
 		switch name {
 		case "node":
-			fine = sent.node != r.sent[0].node
+			fine = (sent.node == r.sent[0].node) == (value == "same")
 		case "leave":
 			fine = sent.leaves == (value == true)
 		case "wait":

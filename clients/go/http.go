@@ -10,14 +10,18 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
+	"net/http/httptrace"
 	"os"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
 )
 
 const (
 	maxResponse = 1 << 20
 	maxToken    = 8192
+	maxIdle     = time.Minute // a node closes a connection after 75 s, and a firewall may forget it
 )
 
 type outcome struct {
@@ -27,28 +31,103 @@ type outcome struct {
 	err        error
 }
 
+// errClosed means that a connection that had served earlier requests was closed without a response, as proxies do.
+var errClosed = errors.New("the connection was closed")
+
+type transport interface {
+	send(ctx context.Context, r *request) outcome
+	close()
+}
+
+// httpTransport keeps one connection between requests.
+type httpTransport struct {
+	member Member
+
+	mutex  sync.Mutex // a request that was cancelled may still be ending when the next one begins
+	idle   *connection
+	closed bool
+}
+
 // send reads the files of credentials each time, so they can be replaced at any time.
-func (m Member) send(ctx context.Context, r *request) (result outcome) {
+func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	response, err := m.post(ctx, r)
+	var reused atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { reused.Store(info.Reused) }}
+	call, err := t.member.post(httptrace.WithClientTrace(ctx, trace), r)
+	if err != nil {
+		return outcome{err: err}
+	}
+	link, err := t.take(r.node)
+	if err != nil {
+		return outcome{err: err}
+	}
+	response, err := link.http.RoundTrip(call)
 	if err == nil {
-		defer response.Body.Close()
 		result.status, result.retryAfter = response.StatusCode, response.Header.Get("Retry-After")
 		result.body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse))
+		_ = response.Body.Close()
 	}
-	var call *url.Error
-	if errors.As(err, &call) {
-		err = call.Err // without the long URL
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
+	switch {
+	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		err = errors.New("no response in time")
+	case reused.Load() && (response == nil || result.status == 408): // with 408, some proxies close an idle connection
+		err = errClosed
+	}
+	if err != nil || result.status == 401 { // the certificate of this connection may have expired
+		link.close()
+	} else {
+		t.keep(link)
 	}
 	result.err = err
 	return result
 }
 
-func (m Member) post(ctx context.Context, r *request) (*http.Response, error) {
+// take returns the idle connection if it still fits, or else a new one.
+func (t *httpTransport) take(node string) (*connection, error) {
+	credentials := ""
+	for _, file := range []string{t.member.CA, t.member.Certificate, t.member.Key} {
+		if file != "" {
+			content, err := os.ReadFile(file)
+			if err != nil {
+				return nil, err
+			}
+			credentials += string(content)
+		}
+	}
+	t.mutex.Lock()
+	idle := t.idle
+	t.idle = nil
+	t.mutex.Unlock()
+	if idle != nil && idle.node == node && idle.credentials == credentials && time.Since(idle.used) < maxIdle {
+		return idle, nil
+	}
+	idle.close()
+	config, err := t.member.tls()
+	if err != nil {
+		return nil, err
+	}
+	return newConnection(node, credentials, config), nil
+}
+
+func (t *httpTransport) keep(link *connection) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if t.closed || t.idle != nil {
+		link.close()
+	} else {
+		t.idle, link.used = link, time.Now()
+	}
+}
+
+func (t *httpTransport) close() {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.idle.close()
+	t.idle, t.closed = nil, true
+}
+
+func (m Member) post(ctx context.Context, r *request) (*http.Request, error) {
 	body, err := json.Marshal(r.body)
 	if err != nil {
 		return nil, err
@@ -57,6 +136,7 @@ func (m Member) post(ctx context.Context, r *request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	call.GetBody = nil // otherwise net/http may send it again, with the same seq
 	call.Header.Set("Content-Type", "application/json")
 	if m.TokenFile != "" {
 		token, err := readToken(m.TokenFile)
@@ -65,12 +145,7 @@ func (m Member) post(ctx context.Context, r *request) (*http.Response, error) {
 		}
 		call.Header.Set("Authorization", "Bearer "+token)
 	}
-	credentials, err := m.tls()
-	if err != nil {
-		return nil, err
-	}
-	transport := &http.Transport{TLSClientConfig: credentials, DisableKeepAlives: true}
-	return transport.RoundTrip(call)
+	return call, nil
 }
 
 // readToken returns errors without the token, because they are logged.

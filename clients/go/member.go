@@ -22,17 +22,34 @@ const check = time.Second
 // again.
 var ErrSuperseded = errors.New("another run has replaced this instance, or an operator has evicted it")
 
+// ErrRejected means that the cluster can never accept a value, such as the name of the pool. Test for it with errors.Is.
+var ErrRejected = errors.New("invalid member")
+
 // Member is an instance of a pool. Only Pool and Instance are required.
 type Member struct {
 	Pool, Instance string
-	Nodes          []string // URLs of the cluster; default: the variable COORDINATOR_URLS
-	Address        string   // of the application, shown to others
-	Priority       int      // instances with a higher priority are preferred
+	Nodes          []string          // URLs of the cluster; default: the variable COORDINATOR_URLS
+	Address        string            // of the application, shown to others
+	Priority       int               // instances with a higher priority are preferred
+	Labels         map[string]string // shown to others
 
 	// Paths of PEM files, and of a file with an access token. They are read again for every request.
 	CA, Certificate, Key, TokenFile string
 
 	Logger *log.Logger // default: log.Default()
+
+	// UnelectableReason makes the instance unelectable from its start until Membership.Electable.
+	UnelectableReason string
+	// SignedTokensFor names a resource that verifies signed fencing tokens; see SignedToken.
+	SignedTokensFor string
+	// ProgressDeadline stops work that doesn't call Progress for so long. The instance is unelectable until it has stopped.
+	ProgressDeadline time.Duration
+	// Retry keeps the instance in the pool when its work fails. The work runs again after a rest, or on another instance.
+	Retry bool
+	// Standalone is for development: there is no cluster, and every instance is primary.
+	Standalone bool
+	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
+	OnPrimaryChange func(primary *Primary)
 }
 
 // Work is what only the primary does. It must return soon after ctx is done. Pass the epoch, the fencing token, to
@@ -43,8 +60,17 @@ type Work func(ctx context.Context, epoch uint64) error
 // returns nil.
 //
 // The instance holds the lease for as long as the work runs. If the work returns early, another instance takes over. If
-// it returns an error while it needn't stop, the instance leaves the pool, and Run returns that error.
+// it returns an error while it needn't stop, the instance leaves the pool, and Run returns that error; see Retry.
 func (m Member) Run(ctx context.Context, work Work) error {
+	membership, err := m.Start(ctx, work)
+	if err != nil {
+		return err
+	}
+	return membership.Wait()
+}
+
+// Start is Run in the background. Call Wait before the process ends, so that the lease is released.
+func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	if m.Logger == nil {
 		m.Logger = log.Default()
 	}
@@ -61,30 +87,60 @@ func (m Member) Run(ctx context.Context, work Work) error {
 	}
 	nodes, err := nodeURLs(list, scheme)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if m.Pool == "" || m.Instance == "" || len(nodes) == 0 {
-		return errors.New("a member needs a pool, an instance and the URL of a node")
+		return nil, errors.New("a member needs a pool, an instance and the URL of a node")
 	}
+	if err := m.validate(); err != nil {
+		return nil, err
+	}
+	m.Labels = copied(m.Labels)
 	var random [8]byte
 	if _, err := rand.Read(random[:]); err != nil {
-		return err
+		return nil, err
 	}
 	incarnation := binary.BigEndian.Uint64(random[:])>>1 | 1 // identifies this run
 	logger := newAsyncLog(m.Logger)
-	defer close(logger)
-	logger.Printf("%s/%s: checking in at %s", m.Pool, m.Instance, strings.Join(nodes, ", "))
-	machine := newStateMachine(m, nodes, incarnation, logger)
-	r := &run{member: m, clock: newLeaseClock(monotonic, uptime), machine: machine}
-	return r.loop(ctx, work)
+	r := &run{
+		member:  m,
+		clock:   newLeaseClock(monotonic, uptime),
+		machine: newStateMachine(m, nodes, incarnation, logger),
+		wake:    make(chan struct{}, 1),
+		changed: make(chan struct{}, 1),
+	}
+	if m.Standalone {
+		logger.Printf("%s/%s: standalone: there is no cluster, and every instance is primary", m.Pool, m.Instance)
+		r.transport = &standaloneNode{instance: m.Instance}
+	} else {
+		logger.Printf("%s/%s: checking in at %s", m.Pool, m.Instance, strings.Join(nodes, ", "))
+		r.transport = &httpTransport{member: m}
+	}
+	if m.UnelectableReason != "" {
+		r.machine.setUnelectable(r.clock.now(), shortened(m.UnelectableReason))
+	}
+	membership := &Membership{run: r, done: make(chan struct{})}
+	go func() {
+		membership.err = r.loop(ctx, work)
+		r.transport.close()
+		close(logger)
+		close(membership.done)
+	}()
+	if m.OnPrimaryChange != nil {
+		go membership.notify(m)
+	}
+	return membership, nil
 }
 
 // run is one call of Member.Run.
 type run struct {
-	member Member
-	clock  *leaseClock
+	clock     *leaseClock
+	transport transport
+	wake      chan struct{} // the application has changed something
+	changed   chan struct{} // the status may have changed
 
-	mutex   sync.Mutex // guards the state machine and its grants
+	mutex   sync.Mutex // guards the member, the state machine and its grants
+	member  Member
 	machine *stateMachine
 }
 
@@ -103,10 +159,11 @@ func (r *run) loop(ctx context.Context, work Work) error {
 	for {
 		now := r.clock.now()
 		if next := r.machine.nextRequest(now); next != nil {
+			hangUp()
 			var call context.Context
 			call, hangUp = context.WithCancel(context.Background())
 			calling, answered = next, make(chan outcome, 1)
-			go func(answered chan<- outcome) { answered <- r.member.send(call, next) }(answered)
+			go func(answered chan<- outcome) { answered <- r.transport.send(call, next) }(answered)
 		}
 		switch held := r.machine.grant; {
 		case working != nil:
@@ -117,6 +174,9 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			hangUp()
 			if failure == nil && r.machine.over == "superseded" {
 				failure = ErrSuperseded
+			}
+			if r.machine.over == "rejected" {
+				failure = fmt.Errorf("%w: %s", ErrRejected, r.machine.failure)
 			}
 			return failure
 		case held != nil && held.mustStop(now):
@@ -132,10 +192,13 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			}(working)
 		}
 
+		signal(r.changed)
 		pause := time.NewTimer(r.pause(now))
 		r.mutex.Unlock()
 		select {
 		case <-pause.C:
+			r.mutex.Lock()
+		case <-r.wake:
 			r.mutex.Lock()
 		case <-leave:
 			r.mutex.Lock()
@@ -153,13 +216,17 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		case err := <-stopped:
 			r.mutex.Lock()
 			now := r.clock.now()
-			if err != nil && !working.grant.mustStop(now) && ctx.Err() == nil {
+			if ctx.Err() != nil {
+				r.machine.leave(now)
+			}
+			if asked := working.grant.mustStop(now); asked && (errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err())) {
+				err = nil
+			} else if err != nil && !asked && !r.member.Retry {
 				failure, leave = err, nil
 				r.machine.leave(now)
-			} else if err != nil && !errors.Is(err, context.Canceled) {
-				r.machine.logger.Printf("%s: the work stopped with an error: %v", r.machine.name, err)
 			}
 			working.cancel()
+			r.machine.workEnded(now, working.grant, err)
 			r.machine.stopped(now, working.grant)
 			working = nil
 		}
@@ -170,7 +237,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 	}
 }
 
-// pause returns the time until the next request is due or the lease ends.
+// pause returns the time until the next request is due or the work must stop.
 func (r *run) pause(now time.Duration) time.Duration {
 	pause := check
 	if due := r.machine.due - now; due > 0 && due < pause {
@@ -178,6 +245,9 @@ func (r *run) pause(now time.Duration) time.Duration {
 	}
 	if held := r.machine.grant; held != nil && now < held.end && held.end-now < pause {
 		pause = held.end - now
+	}
+	if held := r.machine.grant; held != nil && now < held.stalls {
+		pause = shorter(pause, held.stalls-now)
 	}
 	return pause
 }

@@ -151,7 +151,7 @@ func TestInvalidTokenIsNotLogged(t *testing.T) {
 			t.Fatal(err)
 		}
 		call := &request{node: "http://127.0.0.1:1", timeout: time.Second}
-		said := fmt.Sprint(Member{TokenFile: file}.send(context.Background(), call).err)
+		said := fmt.Sprint((&httpTransport{member: Member{TokenFile: file}}).send(context.Background(), call).err)
 		if !strings.Contains(said, file) || strings.Contains(said, "SECRET") {
 			t.Error(said)
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand"
 	"net/url"
+	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +24,13 @@ const (
 	minWait       = 100 * time.Millisecond
 	maxWait       = 16 * time.Second // of a long poll
 	shortWaits    = time.Hour        // how long polls stay shorter after a proxy has ended one
+	quickWork     = time.Second      // work that returns earlier needs a rest
+	steadyWork    = time.Minute      // work that lasts longer resets the rests
+	maxRest       = 15 * time.Second
+	minReturn     = 2 * time.Minute // until the first node is tried again
+	maxReturn     = 10 * time.Minute
+	returnTimeout = 2 * time.Second
+	never         = time.Duration(1 << 62)
 )
 
 // grant is one grant of the lease. Once it has ended it never returns.
@@ -29,9 +38,13 @@ type grant struct {
 	epoch uint64
 	end   time.Duration
 	stop  bool // the work was asked to stop
+
+	begin       time.Duration
+	stalls      time.Duration // unless the work reports progress
+	signedToken string
 }
 
-func (g *grant) mustStop(now time.Duration) bool { return g.stop || now >= g.end }
+func (g *grant) mustStop(now time.Duration) bool { return g.stop || now >= g.end || now >= g.stalls }
 
 type request struct {
 	node, path    string
@@ -39,6 +52,7 @@ type request struct {
 	leaves        bool
 	sent, timeout time.Duration
 	wait          time.Duration // how long the node may delay its response
+	returns       bool          // an extra check-in that tries the first node again
 }
 
 // stateMachine is one membership, without clock, goroutines or network. Times are those of the lease clock. It decides
@@ -51,7 +65,8 @@ type stateMachine struct {
 	grant    *grant   // kept until its work has stopped
 	inFlight *request // replaced when a later report voids its response
 	due      time.Duration
-	over     string // "left" or "superseded"
+	over     string // "left", "superseded" or "rejected"
+	failure  string // of the latest check-in
 
 	name, path  string
 	nodes       []string
@@ -75,15 +90,41 @@ type stateMachine struct {
 	prompt                bool          // whether the next response must not be delayed
 	renewBy               time.Duration // when the next renewal must be confirmed
 	shortWait, shortUntil time.Duration // limit of long polls after a proxy has ended one
+	cuts                  int           // long polls in a row that ended early without a response
+	last                  response
+	interval              time.Duration // between check-ins, by the last response
+
+	first     string        // node that was chosen at random
+	returnAt  time.Duration // when to try it again
+	returning bool          // whether the next request may do that
+
+	progressDeadline time.Duration
+	unelectable      string // reason of the application
+	unfit            string // reason of this client: the work has stalled, failed or returned at once
+	fitAt            time.Duration
+	rest             time.Duration // the latest one in a row
 }
 
-func newStateMachine(m Member, nodes []string, incarnation uint64, logger printer) *stateMachine {
+func attributesOf(m Member) map[string]any {
 	attributes := map[string]any{}
 	if m.Address != "" {
 		attributes["address"] = m.Address
 	}
 	if m.Priority != 0 {
 		attributes["priority"] = m.Priority
+	}
+	if len(m.Labels) > 0 {
+		attributes["labels"] = m.Labels
+	}
+	if m.SignedTokensFor != "" {
+		attributes["fencingAudience"] = m.SignedTokensFor
+	}
+	return attributes
+}
+
+func newStateMachine(m Member, nodes []string, incarnation uint64, logger printer) *stateMachine {
+	if m.ProgressDeadline == 0 || m.ProgressDeadline > never/2 {
+		m.ProgressDeadline = never / 2
 	}
 	random := rand.New(rand.NewSource(int64(incarnation)))
 	nodes = append([]string{}, nodes...)
@@ -93,10 +134,15 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 		path:        "/v1/pools/" + url.PathEscape(m.Pool) + "/instances/" + url.PathEscape(m.Instance),
 		nodes:       nodes,
 		incarnation: incarnation,
-		attributes:  attributes,
+		attributes:  attributesOf(m),
 		logger:      logger,
 		random:      random,
 		logged:      map[string]bool{},
+
+		first:            nodes[0],
+		returnAt:         never,
+		progressDeadline: m.ProgressDeadline,
+		fitAt:            never,
 	}
 }
 
@@ -120,18 +166,24 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 		}
 	} else {
 		r.path, r.timeout = m.path+":checkIn", maxTimeout
+		if m.returning && !m.prompt && !m.leaving {
+			r.node, r.returns, r.timeout = m.first, true, shorter(returnTimeout, m.interval/4)
+		}
 		m.report(now, r)
 	}
 	if r.timeout < minPause {
 		r.timeout = minPause
 	}
-	m.inFlight, m.prompt = r, false
+	m.inFlight, m.prompt, m.returning = r, false, false
 	return r
 }
 
 func (m *stateMachine) report(now time.Duration, r *request) {
 	for name, value := range m.attributes {
 		r.body[name] = value
+	}
+	if reason := m.unelectableReason(); reason != "" {
+		r.body["electable"], r.body["unelectableReason"] = false, reason
 	}
 	if m.nonce != "" {
 		r.body["nonce"] = m.nonce
@@ -147,10 +199,12 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	case m.known:
 		r.body["holdingEpoch"] = "0"
 	}
-	if r.body["holdingEpoch"] != nil && !m.prompt && (m.grant == nil || !m.grant.stop) {
+	if r.body["holdingEpoch"] != nil && !m.prompt && !r.returns && (m.grant == nil || !m.grant.stop) {
 		wait := shorter(m.waitLimit(now), r.timeout*8/10)
 		if m.grant != nil { // a delayed renewal counts only when its response arrives
 			wait = shorter(wait, m.renewBy-now)
+		} else {
+			wait = shorter(wait, m.fitAt-now)
 		}
 		if wait >= minWait {
 			r.wait = wait
@@ -173,6 +227,18 @@ func shorter(a, b time.Duration) time.Duration {
 	return b
 }
 
+func longer(a, b time.Duration) time.Duration {
+	if a > b {
+		return a
+	}
+	return b
+}
+
+// between returns a random time.
+func (m *stateMachine) between(from, to time.Duration) time.Duration {
+	return from + time.Duration(m.random.Float64()*float64(to-from))
+}
+
 // answered handles the response of a node.
 func (m *stateMachine) answered(now time.Duration, r *request, status int, retryAfter string, body []byte) {
 	if r != m.inFlight {
@@ -187,15 +253,13 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		m.over, m.inFlight = "left", nil
 		return
 	}
-	if lasted := now - r.sent; status == 504 && r.wait > time.Second && lasted >= time.Second && lasted < r.wait+time.Second {
-		// A proxy has ended the long poll. The node isn't at fault.
-		m.shortWait, m.shortUntil = r.wait/2, now+shortWaits
-		if m.shortWait < time.Second {
-			m.shortWait = time.Second
-		}
-		m.logger.Printf("%s: a request to %s was ended after %.0f s; long polls now last %.0f s",
-			m.name, r.node, lasted.Seconds(), m.shortWait.Seconds())
-		m.inFlight, m.due, m.prompt = nil, now, true
+	if status == 400 && m.last.seq == 0 && strings.Contains(string(body), `"INVALID_FIELD"`) {
+		m.over, m.inFlight, m.failure = "rejected", nil, message(body)
+		m.logger.Printf("%s: the cluster can never accept this instance: %s", m.name, m.failure)
+		return
+	}
+	if (status == 502 || status == 504) && m.shortensWaits(now, r, status == 504) {
+		m.repeat(now, true)
 		return
 	}
 	if status != 200 {
@@ -220,8 +284,123 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 
 // failed means that there was no response.
 func (m *stateMachine) failed(now time.Duration, r *request, err error) {
-	if r == m.inFlight {
+	switch {
+	case r != m.inFlight:
+	case m.shortensWaits(now, r, false):
+		m.repeat(now, true)
+	case err != errClosed:
 		m.retry(now, err.Error(), withoutDigits(err.Error()), 0)
+	case now-r.sent < time.Second: // while it was idle
+		m.repeat(now, m.prompt || r.wait == 0)
+	default: // the node may have failed, for all of its clients
+		m.repeat(now+m.spread(now), true)
+	}
+}
+
+// shortensWaits halves the long polls if a proxy has ended this one. A node that fails looks the same, but only once.
+func (m *stateMachine) shortensWaits(now time.Duration, r *request, certain bool) bool {
+	lasted := now - r.sent
+	if r.wait <= time.Second || lasted < time.Second || lasted >= shorter(r.wait+time.Second, r.timeout) {
+		return false
+	}
+	if m.cuts++; !certain && m.cuts < 2 {
+		return false
+	}
+	m.shortWait, m.shortUntil, m.cuts = longer(time.Second, r.wait/2), now+shortWaits, 0
+	m.logger.Printf("%s: a request to %s was ended after %.0f s; long polls now last %.0f s",
+		m.name, r.node, lasted.Seconds(), m.shortWait.Seconds())
+	return true
+}
+
+// repeat sends the next request to the current node, which isn't at fault. Nothing is logged.
+func (m *stateMachine) repeat(due time.Duration, prompt bool) {
+	m.inFlight, m.due, m.prompt = nil, due, prompt
+}
+
+// spread is the pause before a new connection, so that the clients of a failed node don't arrive at once. Primaries first.
+func (m *stateMachine) spread(now time.Duration) time.Duration {
+	unit := shorter(time.Second, m.interval/15)
+	switch {
+	case m.grant != nil:
+		return m.between(0, longer(0, shorter(unit, (m.grant.end-now)/8)))
+	case m.leaving:
+		return 0
+	case m.released != 0:
+		return m.between(0, unit)
+	}
+	return m.between(unit, 5*unit)
+}
+
+// progress begins the deadline of this grant again, unless it has passed.
+func (m *stateMachine) progress(now time.Duration, g *grant) {
+	if now < g.stalls {
+		g.stalls = now + m.progressDeadline
+	}
+}
+
+// workEnded comes before stopped. After work that fails or returns at once, the instance rests. Otherwise the lease would
+// move all the time.
+func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
+	m.expire(now)
+	asked, lasted := g.mustStop(now), now-g.begin
+	how, why := "ended", ""
+	if failure != nil {
+		how, why = "failed", ": "+failure.Error()
+	} else if asked {
+		how = "stopped"
+	}
+	line := fmt.Sprintf("the work of epoch %d has %s after %.1f s%s", g.epoch, how, lasted.Seconds(), why)
+	rests := !asked && (failure != nil || lasted < quickWork)
+	if lasted >= steadyWork || !asked && !rests {
+		m.rest = 0
+	}
+	if rests {
+		m.rest = shorter(maxRest, longer(time.Second, 2*m.rest))
+		m.unfit, m.fitAt = shortened(line), now+m.rest
+		if m.rest > time.Second {
+			line += fmt.Sprintf("; unelectable for %.0f s. The lease is held only while the work runs", m.rest.Seconds())
+		}
+	}
+	m.logger.Printf("%s: %s", m.name, line)
+}
+
+// update reports the attributes of this member.
+func (m *stateMachine) update(now time.Duration, member Member) {
+	if changed := attributesOf(member); !reflect.DeepEqual(changed, m.attributes) {
+		m.attributes = changed
+		m.reportSoon(now)
+	}
+}
+
+// setUnelectable asks the work to stop, and reports the reason. Without a reason, the instance is electable again.
+func (m *stateMachine) setUnelectable(now time.Duration, reason string) {
+	if reason == m.unelectable {
+		return
+	}
+	m.unelectable = reason
+	m.reportSoon(now)
+	if reason == "" {
+		m.logger.Printf("%s: electable", m.name)
+		return
+	}
+	if m.grant != nil {
+		m.grant.stop = true
+	}
+	m.logger.Printf("%s: unelectable: %s", m.name, reason)
+}
+
+func (m *stateMachine) unelectableReason() string {
+	if m.unelectable != "" {
+		return m.unelectable
+	}
+	return m.unfit
+}
+
+// reportSoon ends only a long poll for a changed report. So frequent changes can't prevent all renewals.
+func (m *stateMachine) reportSoon(now time.Duration) {
+	m.prompt = true
+	if m.inFlight != nil && m.inFlight.wait > 0 || m.inFlight == nil && m.failures == 0 {
+		m.sendNow(now)
 	}
 }
 
@@ -229,6 +408,9 @@ func (m *stateMachine) failed(now time.Duration, r *request, err error) {
 func (m *stateMachine) stopped(now time.Duration, g *grant) {
 	m.expire(now)
 	if g == m.grant {
+		if m.unfit != "" && m.fitAt == never { // it has stalled
+			m.fitAt = now + time.Second
+		}
 		m.released = 0
 		if !g.mustStop(now) {
 			m.released = g.epoch
@@ -241,6 +423,9 @@ func (m *stateMachine) stopped(now time.Duration, g *grant) {
 
 // leave asks the work to stop. Then the cluster is informed.
 func (m *stateMachine) leave(now time.Duration) {
+	if m.leaving {
+		return
+	}
 	m.leaving = true
 	if m.grant != nil {
 		m.grant.stop = true
@@ -258,6 +443,15 @@ func (m *stateMachine) expire(now time.Duration) {
 	if m.grant != nil && now >= m.grant.end && !m.grant.stop {
 		m.logger.Printf("%s: the lease has ended", m.name)
 		m.grant.stop = true
+	}
+	if m.grant != nil && m.grant.stalls <= now && now < m.grant.end && m.unfit == "" {
+		m.grant.stop = true
+		m.unfit = fmt.Sprintf("the work has made no progress for %g s", m.progressDeadline.Seconds())
+		m.reportSoon(now)
+		m.logger.Printf("%s: %s, and must stop", m.name, m.unfit)
+	}
+	if now >= m.fitAt {
+		m.unfit, m.fitAt, m.prompt = "", never, true
 	}
 }
 
@@ -283,6 +477,11 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
+	news := a.primary.Epoch != m.last.primary.Epoch
+	m.last, m.failure, m.interval = a, "", m.due-r.sent
+	if r.wait > 0 && now-r.sent >= r.wait {
+		m.cuts = 0
+	}
 	challenged := a.reason == "ROLE_REASON_PROVE_INCARNATION"
 	if challenged {
 		m.nonce = text(a.nonce)
@@ -301,10 +500,32 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
-		} else if a.role == "ROLE_STANDBY" && !challenged && a.nextCheckIn > standbyPause {
-			m.due = now + standbyPause
+		} else if !challenged {
+			next := now // a change between two long polls is noticed late, so the gap is short
+			if r.wait > 0 || m.fitAt <= now+time.Second {
+				next = r.sent + standbyPause
+			}
+			m.due = shorter(m.due, longer(shorter(next, m.fitAt), now+minPause))
 		}
 	default: // a role of a later release grants nothing, and a lease that is held continues to its end
+	}
+	m.planReturn(now, r)
+	if m.prompt || m.returning { // prompt: the report has changed meanwhile
+		m.due = shorter(m.due, now+minPause)
+	}
+	m.prompt = m.prompt || news && r.wait > 0 // changes of the primary come in groups
+}
+
+// planReturn tries the first node again after some minutes, so that a restarted node gets its share of the clients back.
+func (m *stateMachine) planReturn(now time.Duration, r *request) {
+	if r.node == m.first {
+		for m.nodes[0] != m.first {
+			m.nodes = append(m.nodes[1:], m.nodes[0])
+		}
+		m.returnAt = never
+	} else if m.returnAt == never || now >= m.returnAt {
+		m.returning = now >= m.returnAt
+		m.returnAt = now + m.between(minReturn, maxReturn)
 	}
 }
 
@@ -316,7 +537,7 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 			m.grant.end = end
 		}
 		m.grant.stop = m.grant.stop || draining
-	case a.epoch <= m.highest || draining || m.leaving: // ended here, or ends before it begins
+	case a.epoch <= m.highest || draining || m.leaving || m.unelectableReason() != "": // ended here, or ends before it begins
 		m.known = true
 		if m.highest < a.epoch {
 			m.endLease(now)
@@ -328,11 +549,14 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 	case now < end:
 		m.endLease(now) // the work of an older grant may still be stopping
 		m.highest = a.epoch
-		m.grant = &grant{epoch: a.epoch, end: end}
+		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
 	}
 	if m.grant != nil && m.grant.epoch == a.epoch {
+		if a.signedToken != "" {
+			m.grant.signedToken = a.signedToken
+		}
 		m.renewBy = m.due
 		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && !m.grant.stop {
 			m.due -= wait // the next renewal is a long poll that ends when the interval does
@@ -342,8 +566,13 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 
 // retry selects the next node.
 func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Duration) {
+	r := m.inFlight
+	if r.returns {
+		m.repeat(now, true)
+		return
+	}
 	m.expire(now)
-	leaves, node := m.inFlight.leaves, m.nodes[0]
+	leaves, node := r.leaves, m.nodes[0]
 	m.inFlight, m.prompt = nil, true
 	m.nodes = append(m.nodes[1:], node)
 	m.failures++
@@ -357,15 +586,19 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 		}
 		return
 	}
+	m.failure = fmt.Sprintf("no check-in at %s: %s", node, why)
 	if kind = node + " " + kind; !m.logged[kind] {
 		m.logged[kind] = true
-		m.logger.Printf("%s: no check-in at %s: %s", m.name, node, why)
+		m.logger.Printf("%s: %s", m.name, m.failure)
 	}
 	pause := maxPause
 	if m.failures < 7 {
 		pause = minPause << m.failures
 	}
 	pause = pause/2 + time.Duration(m.random.Int63n(int64(pause/2)))
+	if m.failures == 1 && now < r.sent+r.timeout { // timeouts are spread already
+		pause = longer(pause, m.spread(now))
+	}
 	if delay > maxRetryAfter {
 		delay = maxRetryAfter
 	}
@@ -383,15 +616,32 @@ type response struct {
 	role, reason       string
 	seq, nonce, epoch  uint64
 	valid, nextCheckIn time.Duration
+	signedToken        string
+	primary            Primary // zero if there is none
+	nextInLine         []string
+	paused             bool
 }
 
 // parse reads the response to a check-in. Values out of range never grant a lease.
 func parse(body []byte) (response, error) {
-	var raw struct{ Role, Reason, Seq, Nonce, Epoch, LeaseValidMs, NextCheckInMs string }
+	var raw struct {
+		Role, Reason, Seq, Nonce, Epoch, LeaseValidMs, NextCheckInMs, SignedFencingToken string
+
+		NextInLine []string
+		Paused     bool
+		Primary    struct {
+			InstanceID, Epoch, Address string
+			Labels                     map[string]string
+		}
+	}
 	if err := json.Unmarshal(body, &raw); err != nil {
 		return response{}, err
 	}
-	a := response{role: raw.Role, reason: raw.Reason}
+	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
+	a.nextInLine, a.paused = raw.NextInLine, raw.Paused
+	if epoch, err := strconv.ParseUint(raw.Primary.Epoch, 10, 64); err == nil {
+		a.primary = Primary{raw.Primary.InstanceID, epoch, raw.Primary.Address, raw.Primary.Labels}
+	}
 	var valid, next uint64
 	for number, text := range map[*uint64]string{
 		&a.seq: raw.Seq, &a.nonce: raw.Nonce, &a.epoch: raw.Epoch, &valid: raw.LeaseValidMs, &next: raw.NextCheckInMs,
@@ -417,10 +667,16 @@ func parse(body []byte) (response, error) {
 	return a, nil
 }
 
+var pageTitle = regexp.MustCompile(`<(?:title|h1)>([^<]*)`)
+
 func message(body []byte) string {
 	said := struct{ Message string }{string(body)}
-	_ = json.Unmarshal(body, &said) // any other text is logged unchanged
-	return fmt.Sprintf("%.300s", said.Message)
+	if json.Unmarshal(body, &said) != nil {
+		if title := pageTitle.FindSubmatch(body); title != nil { // the page of a proxy
+			said.Message = string(title[1])
+		}
+	}
+	return fmt.Sprintf("%.300s", strings.Join(strings.Fields(said.Message), " "))
 }
 
 // withoutDigits makes errors equal that differ only in a port or a time.

@@ -1,4 +1,4 @@
-"""The recipes for gunicorn, FastAPI and pm2 in these programs, with a real node. RecipesIT runs them.
+"""The recipes for gunicorn, FastAPI, pm2 and Go in these programs, with a real node. RecipesIT runs them.
 
     COORDINATOR_URLS=http://localhost:7402 python3 test_servers.py ServersTest.test_gunicorn
 
@@ -79,6 +79,18 @@ class ServersTest(unittest.TestCase):
         primary.terminate()
         self.until(lambda: call("POST", f"http://{second}/orders")[0] == 200)
         self.until(lambda: f"shipping orders in epoch {epoch_of('shop')}\n" in self.log.read_text())
+
+    def test_go(self) -> None:
+        program, first, second = str(self.folder / "forward"), free_address(), free_address()
+        subprocess.run(["go", "build", "-buildvcs=false", "-o", program], cwd=RECIPES / "forward", timeout=240, check=True)
+        primary = self.start(program, first)
+        self.until(lambda: call("POST", f"http://{first}/orders")[0] == 200)
+        self.start(program, second)
+        self.until(lambda: f"taken by {first} ".encode() in call("POST", f"http://{second}/orders")[2])
+
+        primary.terminate()
+        self.assertEqual(primary.wait(PATIENCE), 0)
+        self.until(lambda: f"taken by {second} ".encode() in call("POST", f"http://{second}/orders")[2])
 
     def test_pm2(self) -> None:
         shutil.copy(RECIPES / "pm2-worker.cjs", self.folder)

@@ -17,6 +17,8 @@ const MIN_WAIT = 100, MAX_WAIT = 16_000; // of a long poll
 const SHORT_WAITS = 3_600_000; // how long polls stay shorter after a proxy has ended one
 // Work that returns earlier needs a rest; work that lasts longer resets the rests.
 const QUICK_WORK = 1_000, STEADY_WORK = 60_000;
+const MIN_RETURN = 120_000, MAX_RETURN = 600_000; // until the first node is tried again
+const RETURN_TIMEOUT = 2_000;
 const MAX_REST = 15_000;
 
 /** A connection that had served earlier requests was closed without a response, as proxies do. */
@@ -79,6 +81,9 @@ class MembershipStateMachine {
   #unfit = null; // reason of this client: the work has stalled, failed or returned at once
   #fitAt = Infinity;
   #rests = 0; // in a row
+  #first; // node that was chosen at random
+  #returnAt = Infinity; // when to try it again
+  #returning = false; // whether the next request may do that
   #name; #path; #nodes; #identity; #attributes; #logger; #progressDeadline;
 
   constructor(pool, instance, nodes, incarnation, attributes, logger, progressDeadline = Infinity) {
@@ -87,6 +92,7 @@ class MembershipStateMachine {
     this.#path = `/v1/pools/${encodeURIComponent(pool)}/instances/${encodeURIComponent(instance)}`;
     // Not all instances begin at the first one.
     this.#nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
+    this.#first = this.#nodes[0];
     this.#identity = { incarnation: String(incarnation) };
     this.#attributes = attributes;
     this.#logger = logger;
@@ -101,6 +107,8 @@ class MembershipStateMachine {
     const body = { ...this.#identity, seq: String(this.#seq) };
     const leaves = this.#leaving && !grant;
     let verb = leaves ? ':leave' : ':checkIn', timeout = leaves ? 2_000 : MAX_TIMEOUT, wait = 0;
+    const returns = this.#returning && !this.#prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
+    if (returns) timeout = Math.min(RETURN_TIMEOUT, Math.floor(this.#interval / 4));
     if (leaves) {
       this.#givesUp = Math.min(this.#givesUp, now + LEAVE_PATIENCE);
     } else {
@@ -115,16 +123,16 @@ class MembershipStateMachine {
       } else if (this.#known) {
         body.holdingEpoch = '0';
       }
-      if (body.holdingEpoch && !this.#prompt && !grant?.stop) {
+      if (body.holdingEpoch && !this.#prompt && !returns && !grant?.stop) {
         // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
         wait = Math.floor(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
         if (wait >= MIN_WAIT) verb += `?wait=${wait}ms`;
         else wait = 0;
       }
     }
-    this.#prompt = false;
+    this.#prompt = this.#returning = false;
     timeout = Math.max(timeout, MIN_PAUSE);
-    this.inFlight = { node: this.#nodes[0], path: this.#path + verb, body, leaves, sent: now, timeout, wait };
+    this.inFlight = { node, path: this.#path + verb, body, leaves, sent: now, timeout, wait };
     return this.inFlight;
   }
 
@@ -358,8 +366,20 @@ class MembershipStateMachine {
         break;
       default: // A role of a later release grants nothing, and a lease that is held continues to its end.
     }
-    if (this.#prompt) this.due = Math.min(this.due, now + MIN_PAUSE); // the report has changed meanwhile
+    this.#planReturn(now, request);
+    if (this.#prompt || this.#returning) this.due = Math.min(this.due, now + MIN_PAUSE); // prompt: the report has changed
     this.#prompt ||= news && request.wait > 0; // changes of the primary come in groups
+  }
+
+  /** Tries the first node again after some minutes, so that a restarted node gets its share of the clients back. */
+  #planReturn(now, request) {
+    if (request.node === this.#first) {
+      this.#nodes.push(...this.#nodes.splice(0, this.#nodes.indexOf(this.#first)));
+      this.#returnAt = Infinity;
+    } else if (this.#returnAt === Infinity || now >= this.#returnAt) {
+      this.#returning = now >= this.#returnAt;
+      this.#returnAt = now + MIN_RETURN + Math.random() * (MAX_RETURN - MIN_RETURN);
+    }
   }
 
   #applyPrimary(now, request, { role, epoch, valid, signedToken }) {
@@ -391,8 +411,12 @@ class MembershipStateMachine {
 
   /** Selects the next node. */
   #retry(now, why, kind, delay) {
-    this.expire(now);
     const { leaves, node, sent, timeout } = this.inFlight;
+    this.expire(now);
+    if (node !== this.#nodes[0]) { // an extra check-in at the first node
+      this.#repeat(now);
+      return;
+    }
     this.inFlight = null;
     this.#prompt = true;
     this.#nodes.push(this.#nodes.shift());

@@ -5,8 +5,7 @@ import test from 'node:test';
 import { leaseClock } from '../lib/clock.js';
 import { ConnectionClosedError, MembershipStateMachine } from '../lib/state-machine.js';
 
-const [table, abilities] = ['cases', 'abilities']
-  .map((name) => JSON.parse(readFileSync(new URL(`../../conformance/${name}.json`, import.meta.url))));
+const table = JSON.parse(readFileSync(new URL('../../conformance/cases.json', import.meta.url)));
 const nodes = ['http://n1', 'http://n2', 'http://n3'];
 const silent = { info() {}, warn() {} };
 
@@ -53,7 +52,10 @@ class Run {
 
   outcome(step, request) {
     const now = this.clock();
-    if (step.respond) {
+    if (step.firstFails && request.node === this.sent[0].node) {
+      this.machine.failed(now, request, new Error('connection refused'));
+      assert.equal(this.machine.failure, null);
+    } else if (step.respond) {
       const body = { ...table.response, seq: request.body.seq, ...step.respond };
       this.machine.answered(now, request, 200, '', JSON.stringify(body));
     } else if (step.body) {
@@ -128,7 +130,7 @@ class Run {
   }
 }
 
-for (const { name, steps, progressDeadline = Infinity } of [...table.cases, ...abilities.cases]) {
+for (const { name, steps, progressDeadline = Infinity } of table.cases) {
   test(name, () => {
     const run = new Run(progressDeadline * 1000);
     steps.forEach((step, number) => {

@@ -23,6 +23,8 @@ MIN_WAIT, MAX_WAIT = 0.1, 16.0  # of a long poll
 SHORT_WAITS = 3600.0  # how long polls stay shorter after a proxy has ended one
 QUICK_WORK, STEADY_WORK = 1.0, 60.0  # work that returns earlier needs a rest; work that lasts longer resets the rests
 MAX_REST = 15.0
+MIN_RETURN, MAX_RETURN = 120.0, 600.0  # until the first node is tried again
+RETURN_TIMEOUT = 2.0
 
 
 class ConnectionClosed(OSError):
@@ -103,6 +105,9 @@ class MembershipStateMachine:
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
+        self._first = self._nodes[0]
+        self._return_at = math.inf  # when to try that node again
+        self._returning = False  # whether the next request may do that
         self._identity = {"incarnation": str(incarnation)}
         self._log = log  # must not block
         self._attributes = {name: value for name, value in attributes.items() if value}
@@ -138,6 +143,9 @@ class MembershipStateMachine:
         self._seq += 1  # for every attempt, also a retry
         body: Dict[str, Any] = dict(self._identity, seq=str(self._seq))
         verb, timeout, wait = ":checkIn", MAX_TIMEOUT, 0.0
+        node, returns = self._nodes[0], self._returning and not self._prompt and not self._leaving
+        if returns:
+            node, timeout = self._first, min(RETURN_TIMEOUT, self._interval / 4)
         if self._leaving and not grant:
             verb, timeout = ":leave", 2.0
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
@@ -154,13 +162,13 @@ class MembershipStateMachine:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
                 body["holdingEpoch"] = "0"
-            if "holdingEpoch" in body and not self._prompt and not (grant and grant.stop):
+            if "holdingEpoch" in body and not self._prompt and not returns and not (grant and grant.stop):
                 # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
                 wait = min(self._max_wait, timeout * 0.8, (self._renew_by if grant else self._fit_at) - now)
                 wait = wait if wait >= MIN_WAIT else 0.0
                 verb += "?wait=%dms" % (wait * 1000) if wait else ""
-        self._prompt = False
-        self.in_flight = Request(self._nodes[0], self._path + verb, body, now, max(timeout, MIN_PAUSE), wait)
+        self._prompt = self._returning = False
+        self.in_flight = Request(node, self._path + verb, body, now, max(timeout, MIN_PAUSE), wait)
         return self.in_flight
 
     def answered(self, now: float, request: Request, status: int, retry_after: str, text: str) -> None:
@@ -369,9 +377,19 @@ class MembershipStateMachine:
                 pause = request.sent + STANDBY_PAUSE - now if request.wait or self._fit_at <= now + 1 else 0.0
                 self.due = min(self.due, now + max(pause, MIN_PAUSE), max(self._fit_at, now + MIN_PAUSE))
         # A role of a later release grants nothing, and a lease that is held continues to its end.
-        if self._prompt:  # the report has changed meanwhile
+        self._plan_return(now, request)
+        if self._prompt or self._returning:  # prompt: the report has changed meanwhile
             self.due = min(self.due, now + MIN_PAUSE)
         self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
+
+    def _plan_return(self, now: float, request: Request) -> None:
+        """Tries the first node again after some minutes, so that a restarted node gets its share of the clients back."""
+        if request.node == self._first:
+            place = self._nodes.index(self._first)
+            self._nodes, self._return_at = self._nodes[place:] + self._nodes[:place], math.inf
+        elif self._return_at == math.inf or now >= self._return_at:
+            self._returning = now >= self._return_at
+            self._return_at = now + random.uniform(MIN_RETURN, MAX_RETURN)
 
     def _apply_primary(self, now: float, request: Request, response: Response) -> None:
         draining, end = response.role == "ROLE_DRAINING", request.sent + response.valid
@@ -405,6 +423,9 @@ class MembershipStateMachine:
         """Selects the next node."""
         self.expire(now)
         request, node = self.in_flight, self._nodes[0]
+        if request and request.node != node:  # an extra check-in at the first node
+            self._repeat(now)
+            return
         leaves = request and request.leaves
         self.in_flight, self._prompt = None, True
         self._nodes.append(self._nodes.pop(0))

@@ -36,6 +36,8 @@ final class RecipesIT {
     private static final Path CLIENTS =
             Path.of("..", "clients").toAbsolutePath().normalize();
     private static final Path RECIPES = CLIENTS.resolve("recipes");
+    private static final String GO_CACHE =
+            "GOCACHE=" + Path.of("target", "go-cache").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SQL = """
             import sqlite3, sys
@@ -190,6 +192,19 @@ final class RecipesIT {
         Path pm2 = InstalledTools.requireNpmPackage("pm2").resolve(".bin/pm2");
         InstalledTools.require("python3");
         assertPasses("recipes", "env", "PM2=" + pm2, "python3", "test_servers.py", "-k", "test_pm2");
+    }
+
+    @Test
+    void goServerForwardsToThePrimary() throws Exception {
+        InstalledTools.require("go");
+        InstalledTools.require("python3");
+        assertPasses("recipes", "env", GO_CACHE, "GOPROXY=off", "python3", "test_servers.py", "-k", "test_go");
+    }
+
+    @Test
+    void goClientHasItsAbilitiesWithARealNode() throws Exception {
+        InstalledTools.require("go");
+        assertPasses("go", "env", GO_CACHE, "GOPROXY=off", "go", "test", "-count=1", "-run", "WithARealNode");
     }
 
     @Test
