@@ -67,6 +67,23 @@ final class BackoffPolicy {
         return fraction(min(MAX_BACK_OFF, interval.dividedBy(3)), 0);
     }
 
+    /**
+     * Returns the pause of a primary whose node has failed. With {@link #standbySpread}, it keeps the clients of that
+     * node from connecting at the same time.
+     */
+    Duration holderSpread(Duration interval, Duration leaseLeft) {
+        return fraction(min(spreadUnit(interval), leaseLeft.dividedBy(8)), 0);
+    }
+
+    /** Returns the pause of a standby whose node has failed: after the primaries, within a third of the interval. */
+    Duration standbySpread(Duration interval) {
+        return fraction(spreadUnit(interval).multipliedBy(5), 0.2);
+    }
+
+    private static Duration spreadUnit(Duration interval) {
+        return min(Duration.ofSeconds(1), interval.dividedBy(15));
+    }
+
     private static Duration ceiling(int failures, Duration longest) {
         return min(longest, MIN_SPACING.multipliedBy(1L << Math.min(failures, 10)));
     }

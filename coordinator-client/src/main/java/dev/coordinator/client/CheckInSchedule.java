@@ -62,6 +62,13 @@ final class CheckInSchedule {
         }
     }
 
+    /** Delays the retry after a failure, unless there is something to report. */
+    void postpone(ClockDeadline earliest) {
+        if (!expedited) {
+            due = due.orLater(earliest);
+        }
+    }
+
     int recordFailure() {
         return ++failures;
     }

@@ -1,6 +1,9 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.LeaseClock.ClockDeadline;
+import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.client.internal.NodeProbe;
 import io.grpc.ManagedChannel;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -21,7 +24,7 @@ import java.util.stream.Collectors;
  * Manager of the connection to the cluster: uses one node at a time, and fails over to the next.
  *
  * <p>After a failover the previous connection stays open until the new one has received a response or is replaced too,
- * because a late response still counts.
+ * because a late response still counts. Some minutes later the client returns to its first node, if that serves.
  *
  * <p>Streams are preferred. Single calls are used for endpoints that don't support streams, and for every endpoint in
  * every second round of attempts while streams get no response or are aborted: something between may block streams, or
@@ -35,11 +38,14 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
 
     private static final Duration FIRST_STREAM_RETRY = Duration.ofSeconds(5);
     private static final Duration MAX_STREAM_RETRY = Duration.ofMinutes(5);
+    /** Time for the responses that are under way when the client returns to its first node. */
+    private static final Duration RETURN_OVERLAP = Duration.ofSeconds(20);
 
     private static final BackgroundLog LOG = new BackgroundLog(ConnectionManager.class);
 
     private final List<Endpoint> endpoints;
     private final Function<Endpoint, ManagedChannel> channelFactory;
+    private final Random random;
     private final EventLoop eventLoop;
     private final MembershipCallbacks listener;
     private final Set<Endpoint> streamsUnsupported = new HashSet<>();
@@ -47,6 +53,12 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
     private final OutageLog outages;
     private Optional<CheckInConnection> current = Optional.empty();
     private Optional<CheckInConnection> previous = Optional.empty();
+    /** The connection that was left for the first node, although it works. */
+    private Optional<CheckInConnection> overlapping = Optional.empty();
+
+    private ClockDeadline overlapEnd = ClockDeadline.NEVER;
+    private ClockDeadline nextProbe = ClockDeadline.NEVER;
+    private Optional<ManagedChannel> probed = Optional.empty();
     private int position;
     private int failedAttempts;
     private Duration streamRetry = FIRST_STREAM_RETRY;
@@ -66,6 +78,7 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
         this.endpoints = List.copyOf(shuffled);
         this.outages = new OutageLog(this.endpoints);
         this.channelFactory = channelFactory;
+        this.random = random;
         this.eventLoop = eventLoop;
         this.listener = listener;
     }
@@ -104,6 +117,49 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
         outages.checkInSucceeded(endpoint());
     }
 
+    /** Probes the first node if that is due. Called right after a successful check-in, when there is most time. */
+    void returnToFirstNode(LeaseTime now) {
+        if (now.isPast(overlapEnd)) {
+            closeOverlapping();
+        }
+        if (closed || endpoint().equals(endpoints.get(0))) {
+            nextProbe = ClockDeadline.NEVER;
+        } else if (nextProbe.equals(ClockDeadline.NEVER)) {
+            nextProbe = now.after(NodeProbe.pause(random));
+        } else if (now.isPast(nextProbe) && probed.isEmpty() && hasWorkingStream()) {
+            nextProbe = ClockDeadline.NEVER;
+            ManagedChannel channel = channelFactory.apply(endpoints.get(0));
+            probed = Optional.of(channel);
+            NodeProbe.send(channel, serves -> eventLoop.execute(() -> probeEnded(now, channel, serves)));
+        }
+    }
+
+    private void probeEnded(LeaseTime sent, ManagedChannel channel, boolean serves) {
+        probed = Optional.empty();
+        if (!serves || closed || !hasWorkingStream()) {
+            channel.shutdownNow();
+            return;
+        }
+        LOG.log(Level.DEBUG, "returning to coordinator={0}", endpoints.get(0));
+        closeOverlapping();
+        overlapping = current;
+        overlapEnd = sent.after(RETURN_OVERLAP);
+        position = 0;
+        currentHasResponded = false;
+        current = Optional.of(new StreamConnection(channel, eventLoop, this));
+        listener.connectionReplaced();
+    }
+
+    private boolean hasWorkingStream() {
+        return currentHasResponded
+                && current.filter(StreamConnection.class::isInstance).isPresent();
+    }
+
+    private void closeOverlapping() {
+        overlapping.ifPresent(CheckInConnection::close);
+        overlapping = Optional.empty();
+    }
+
     /** A node can't serve a check-in at the moment. */
     void checkInPostponed(String reason) {
         outages.checkInPostponed(endpoint(), reason);
@@ -113,6 +169,8 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
         closed = true;
         current.ifPresent(CheckInConnection::close);
         closePrevious();
+        closeOverlapping();
+        probed.ifPresent(ManagedChannel::shutdownNow);
         current = Optional.empty();
     }
 

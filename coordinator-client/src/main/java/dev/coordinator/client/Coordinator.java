@@ -80,6 +80,16 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
+     * Returns a client without a cluster, for development: <b>every instance is primary</b> while it is electable. Epochs
+     * begin at 1, and there are no signed tokens.
+     */
+    public static Coordinator standalone() {
+        new BackgroundLog(Coordinator.class)
+                .log(Level.WARNING, "standalone: there is no cluster, and every instance is primary");
+        return to(Endpoint.parseAll("standalone")).network(new StandaloneNode()).connect();
+    }
+
+    /**
      * Returns a builder, for TLS, a token or other timeouts:
      *
      * <pre>{@code

@@ -32,6 +32,7 @@ public final class CoordinatorBuilder {
     private Optional<ClientToken> token = Optional.empty();
     private Optional<LeaseClock> clock = Optional.empty();
     private Optional<SimulationContext> simulated = Optional.empty();
+    private Optional<SimulatedClient.Network> network = Optional.empty();
 
     // For the test kit, which can't call this constructor.
     static {
@@ -92,6 +93,11 @@ public final class CoordinatorBuilder {
         return this;
     }
 
+    CoordinatorBuilder network(SimulatedClient.Network replacement) {
+        this.network = Optional.of(replacement);
+        return this;
+    }
+
     CoordinatorBuilder clock(LeaseClock leaseClock) {
         this.clock = Optional.of(leaseClock);
         return this;
@@ -107,6 +113,7 @@ public final class CoordinatorBuilder {
 
     private Coordinator connectSimulated(SimulationContext simulation) {
         simulated = Optional.of(simulation);
+        network(simulation.network());
         clock(() -> {
             long nanos = simulation.clock().getAsLong();
             return new LeaseTime(nanos, nanos);
@@ -121,8 +128,8 @@ public final class CoordinatorBuilder {
     }
 
     private Function<Endpoint, ManagedChannel> channelFactory() {
-        if (simulated.isPresent()) {
-            return endpoint -> new SimulatedChannel(simulated.get().network());
+        if (network.isPresent()) {
+            return endpoint -> new SimulatedChannel(network.get());
         }
         // Later changes of this builder must not affect the client.
         ChannelCredentials channelCredentials = credentials;

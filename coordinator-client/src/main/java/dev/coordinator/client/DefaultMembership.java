@@ -39,6 +39,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private static final Duration MAX_STANDBY_SLEEP = Duration.ofSeconds(10);
     private static final Duration TIMER_MARGIN = Duration.ofMillis(1);
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
     private final InstanceRun instanceRun;
@@ -51,6 +52,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final Duration closeTimeout;
     private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
+    private final Executor callbacks;
+    private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
@@ -76,6 +79,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         this.connectionManager = context.connectionManager();
         this.taskThreads = context.taskThreads();
         this.closeTimeout = context.closeTimeout();
+        this.callbacks = context.callbacks();
         this.onEnded = context.onEnded();
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
@@ -121,7 +125,10 @@ final class DefaultMembership implements Membership, ResponseHandler {
             loggedRejections.clear();
             LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
         }
-        apply(now -> stateMachine.handleResponse(now, seq, response));
+        apply(now -> {
+            connectionManager.returnToFirstNode(now);
+            return stateMachine.handleResponse(now, seq, response);
+        });
     }
 
     @Override
@@ -190,14 +197,22 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public Optional<KnownPrimary> primary() {
-        return snapshot.status().primary();
+        return status().primary();
+    }
+
+    @Override
+    public Registration onPrimaryChange(Consumer<Optional<KnownPrimary>> listener) {
+        PrimaryChangeNotifier notifier = new PrimaryChangeNotifier(listener, callbacks);
+        changeNotifiers.add(notifier);
+        eventLoop.execute(() -> notifier.update(primary()));
+        return () -> changeNotifiers.remove(notifier);
     }
 
     @Override
     public MemberStatus status() {
         MemberStatus status = snapshot.status();
         boolean claims = status.role() == MemberRole.PRIMARY || status.role() == MemberRole.DRAINING;
-        return claims && !isPrimary() ? status.withRole(MemberRole.STANDBY) : status;
+        return claims && !isPrimary() ? status.withRole(MemberRole.STANDBY).withoutPrimary() : status;
     }
 
     @Override
@@ -217,7 +232,37 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public Registration whilePrimary(PrimaryTask task) {
-        PrimaryTaskRunner runner = new PrimaryTaskRunner(task, taskThreads, this::canStart, taskRunners::remove);
+        return register(task, end -> {});
+    }
+
+    @Override
+    public Registration whilePrimaryThenHandOver(PrimaryTask task) {
+        return register(task, end -> eventLoop.execute(() -> apply(now -> stateMachine.workEnded(now, end))));
+    }
+
+    @Override
+    public void progressDeadline(Duration limit) {
+        if (limit.compareTo(Duration.ofMillis(1)) < 0 || limit.compareTo(MAX_PROGRESS_DEADLINE) > 0) {
+            throw new IllegalArgumentException("the progress deadline must be from 1 ms to 365 days, was " + limit);
+        }
+        eventLoop.execute(() -> apply(now -> {
+            stateMachine.progressDeadline().setLimit(now, limit);
+            return List.of();
+        }));
+    }
+
+    @Override
+    public void progress() {
+        try {
+            stateMachine.progressDeadline().progress(clock.read());
+        } catch (UncheckedIOException e) {
+            // Without a clock there is no lease to keep.
+        }
+    }
+
+    private Registration register(PrimaryTask task, Consumer<WorkEnd> onWorkEnd) {
+        PrimaryTaskRunner runner = new PrimaryTaskRunner(
+                instanceRun.toString(), task, taskThreads, clock, this::canStart, onWorkEnd, taskRunners::remove);
         taskRunners.add(runner);
         eventLoop.execute(() -> snapshot.held().map(LocalLease.HeldLease::epoch).ifPresent(runner::start));
         return runner;
@@ -303,9 +348,21 @@ final class DefaultMembership implements Membership, ResponseHandler {
         }
         try {
             LeaseTime now = clock.read();
+            boolean rested = stateMachine.restReason().isPresent();
             List<Effect> effects = input.apply(now);
             snapshot = stateMachine.snapshot();
+            changeNotifiers.forEach(
+                    notifier -> notifier.update(snapshot.status().primary()));
             effects.forEach(this::perform);
+            if (!rested) {
+                stateMachine
+                        .restReason()
+                        .ifPresent(reason -> LOG.log(
+                                Level.WARNING,
+                                "{0} unelectable until shortly after the work has stopped: {1}",
+                                instanceRun,
+                                reason));
+            }
             scheduleWake(now);
         } catch (RuntimeException | Error e) {
             fail(e);

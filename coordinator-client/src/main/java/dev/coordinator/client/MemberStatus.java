@@ -32,6 +32,10 @@ public record MemberStatus(
         return new MemberStatus(newRole, reason, primary, nextInLine, paused, failure);
     }
 
+    MemberStatus withoutPrimary() {
+        return new MemberStatus(role, reason, Optional.empty(), nextInLine, paused, failure);
+    }
+
     MemberStatus withFailure(String newFailure) {
         return new MemberStatus(role, reason, primary, nextInLine, paused, Optional.of(newFailure));
     }

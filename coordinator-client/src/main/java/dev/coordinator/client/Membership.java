@@ -1,7 +1,9 @@
 package dev.coordinator.client;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Membership of one instance in one pool: checks in with the cluster, and tells whether the instance is primary.
@@ -79,6 +81,19 @@ public interface Membership extends AutoCloseable {
     /** Returns the primary of the pool, as the last response showed it. It may have changed since. */
     Optional<KnownPrimary> primary();
 
+    /**
+     * Calls the listener whenever {@link #primary()} has changed, and first with the primary that is already known. The
+     * calls come one at a time on the executor for callbacks; a slow listener skips changes.
+     *
+     * <p>The default, for other implementations than the client's, reports only the primary that is already known.
+     *
+     * @return a registration; close it to unregister the listener
+     */
+    default Registration onPrimaryChange(Consumer<Optional<KnownPrimary>> listener) {
+        primary().ifPresent(known -> listener.accept(Optional.of(known)));
+        return () -> {};
+    }
+
     /** Returns the state of this membership for health pages and logs. Use {@link #isPrimary()} for decisions. */
     MemberStatus status();
 
@@ -119,6 +134,40 @@ public interface Membership extends AutoCloseable {
      * @return a registration; close it to unregister the task
      */
     Registration whilePrimary(PrimaryTask task);
+
+    /**
+     * Runs a task like {@link #whilePrimary}, and releases the lease when the task returns or throws without having been
+     * asked to stop. The task runs again when this instance is primary again.
+     *
+     * <p>After a task that fails, or returns within a second, the instance is unelectable for 1 s. That doubles each
+     * time, up to 15 s. The default, for other implementations than the client's, only releases the lease.
+     *
+     * @return a registration; close it to unregister the task, which doesn't release the lease
+     */
+    default Registration whilePrimaryThenHandOver(PrimaryTask task) {
+        return whilePrimary(epoch -> {
+            try {
+                task.run(epoch);
+            } finally {
+                release();
+            }
+        });
+    }
+
+    /**
+     * Replaces this primary if its work hangs: from now on, and from the start of each epoch, the application must call
+     * {@link #progress()} at least once per {@code limit}.
+     *
+     * <p>Otherwise the client stops the application as for {@link #unelectable}. The instance is electable again a second
+     * after the application has stopped. If it never stops, the lease expires. The default, for other implementations
+     * than the client's, sets no deadline.
+     *
+     * @param limit from 1 ms to 365 days
+     */
+    default void progressDeadline(Duration limit) {}
+
+    /** Reports that the work advances; see {@link #progressDeadline}. Needs no network. */
+    default void progress() {}
 
     /**
      * Declares that this instance must not be primary, for example because a disk is full. It still checks in.

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.HeldLease;
@@ -39,14 +40,23 @@ import java.util.TreeMap;
 final class MembershipStateMachine {
 
     private static final Duration REJECTED_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration MIN_REST = Duration.ofSeconds(1);
+    private static final Duration MAX_REST = Duration.ofSeconds(15);
 
     private final BackoffPolicy backoffPolicy;
     private final InFlightRequests inFlightRequests = new InFlightRequests();
     private final CheckInSchedule checkInSchedule = new CheckInSchedule();
     private final List<Effect> effects = new ArrayList<>();
     private final IncarnationProof proof;
+    private final ProgressDeadline progressDeadline = new ProgressDeadline();
 
+    /** What the application has declared. */
+    private ReportedState declaredState;
+    /** The same, but unelectable during a rest. */
     private ReportedState reportedState;
+
+    private Optional<Rest> rest = Optional.empty();
+    private Duration nextRest = MIN_REST;
     private long version;
     private long handle;
     private long handleVersion;
@@ -61,6 +71,7 @@ final class MembershipStateMachine {
 
     /** @param supersedes earlier runs of the instance that are certainly dead */
     MembershipStateMachine(ReportedState reportedState, List<Long> supersedes, BackoffPolicy backoffPolicy) {
+        this.declaredState = reportedState;
         this.reportedState = reportedState;
         this.proof = new IncarnationProof(supersedes);
         this.backoffPolicy = backoffPolicy;
@@ -73,6 +84,13 @@ final class MembershipStateMachine {
 
     List<Effect> tick(LeaseTime now) {
         expireLease(now);
+        if (now.isPast(workDeadline())) {
+            // Either the rest has ended, or the work has stalled.
+            rest = rest.isPresent()
+                    ? Optional.empty()
+                    : Optional.of(new Rest(progressDeadline.describeMiss(), MIN_REST, ClockDeadline.NEVER));
+            reportChanges(now);
+        }
         if (!ended && checkInSchedule.isTimedOut(now)) {
             status = status.withFailure("no response in time");
             retryLater(now, Duration.ZERO);
@@ -119,12 +137,53 @@ final class MembershipStateMachine {
     List<Effect> handleReconnect(LeaseTime now) {
         expireLease(now);
         handle = 0;
-        checkInSchedule.noLaterThan(now.after(backoffPolicy.jitter(checkInSchedule.interval())));
+        checkInSchedule.noLaterThan(
+                now.after(spread(now).orElseGet(() -> backoffPolicy.jitter(checkInSchedule.interval()))));
         return takeEffects();
     }
 
     List<Effect> updateReportedState(LeaseTime now, ReportedState newReportedState) {
         expireLease(now);
+        declaredState = newReportedState;
+        reportChanges(now);
+        return takeEffects();
+    }
+
+    /** A task that holds the lease only while it runs has ended. */
+    List<Effect> workEnded(LeaseTime now, WorkEnd end) {
+        expireLease(now);
+        if (end.resetsRests()) {
+            nextRest = MIN_REST;
+        }
+        if (!end.asked() && localLease instanceof HeldLease held && held.epoch().equals(end.epoch())) {
+            requestStop(Intent.RELEASE, StandbyReason.RELEASED);
+            if (end.needsRest() && rest.isEmpty()) {
+                rest = Optional.of(new Rest(end.describe(), nextRest, ClockDeadline.NEVER));
+                nextRest = Comparators.min(MAX_REST, nextRest.multipliedBy(2));
+                reportChanges(now);
+            }
+        }
+        return takeEffects();
+    }
+
+    /** Returns the deadline for the progress of the work. Any thread may use it. */
+    ProgressDeadline progressDeadline() {
+        return progressDeadline;
+    }
+
+    /** Returns why this client itself reports the instance as unelectable. */
+    Optional<String> restReason() {
+        return rest.map(Rest::reason);
+    }
+
+    private ClockDeadline workDeadline() {
+        return rest.map(Rest::end)
+                .orElseGet(() -> localLease instanceof HeldLease ? progressDeadline.deadline() : ClockDeadline.NEVER);
+    }
+
+    private void reportChanges(LeaseTime now) {
+        ReportedState newReportedState = declaredState.withUnelectableReason(
+                declaredState.unelectableReason().or(this::restReason));
         if (!newReportedState.equals(reportedState)) {
             reportedState = newReportedState;
             version++;
@@ -137,7 +196,6 @@ final class MembershipStateMachine {
                 sendRequestSoon(now);
             }
         }
-        return takeEffects();
     }
 
     List<Effect> release(LeaseTime now) {
@@ -154,12 +212,17 @@ final class MembershipStateMachine {
         expireLease(now);
         if (stop == stopCount && localLease instanceof HeldLease held && held.intent() != Intent.STAY) {
             localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
-            sendRequest(now);
+            reportStop(now);
         } else if (stop == stopCount && localLease instanceof Stopping stopping) {
             localLease = new Stopped(stopping.epoch(), false);
-            sendRequest(now);
+            reportStop(now);
         }
         return takeEffects();
+    }
+
+    private void reportStop(LeaseTime now) {
+        rest = rest.map(begun -> new Rest(begun.reason(), begun.length(), now.after(begun.length())));
+        sendRequest(now);
     }
 
     List<Effect> leave(LeaseTime now) {
@@ -198,16 +261,23 @@ final class MembershipStateMachine {
                         status.withRole(held.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING),
                         proof.isRegistered(),
                         signedToken)
-                : new MembershipSnapshot(Optional.empty(), status, proof.isRegistered(), signedToken);
+                : new MembershipSnapshot(Optional.empty(), statusWithoutLease(), proof.isRegistered(), signedToken);
+    }
+
+    /** The last response may still name this instance, whose lease has ended since. */
+    private MemberStatus statusWithoutLease() {
+        boolean isOwn = status.primary()
+                .filter(primary -> primary.epoch().number() == highestEpoch)
+                .isPresent();
+        return isOwn ? status.withoutPrimary() : status;
     }
 
     ClockDeadline nextWake() {
         if (ended || localLease instanceof Stopping) {
             return ClockDeadline.NEVER;
         }
-        return localLease instanceof HeldLease held
-                ? checkInSchedule.next().orEarlier(held.end())
-                : checkInSchedule.next();
+        ClockDeadline next = checkInSchedule.next().orEarlier(workDeadline());
+        return localLease instanceof HeldLease held ? next.orEarlier(held.end()) : next;
     }
 
     private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
@@ -248,7 +318,7 @@ final class MembershipStateMachine {
             if (ResponseValidator.requestsStepDown(response)) {
                 requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
             } else {
-                cancelStop();
+                cancelStop(now);
             }
         } else if (epoch.number() <= highestEpoch) {
             reportEpochEnded(now, attempt, epoch);
@@ -257,6 +327,7 @@ final class MembershipStateMachine {
             declineLease(now, epoch);
         } else if (!now.isPast(end)) {
             endLease(StandbyReason.EPOCH_ENDED);
+            progressDeadline.restart(now);
             startLease(epoch, end);
         } else if (!valid.isZero()) {
             checkInSchedule.expedite(now);
@@ -319,7 +390,11 @@ final class MembershipStateMachine {
             retryLater(now, REJECTED_RETRY_DELAY);
             effects.add(new Effect.SwitchEndpoint(false));
         } else if (requestFailure instanceof RequestFailure.Unreachable) {
+            boolean isFirst = checkInSchedule.failures() == 0;
             retryLater(now, Duration.ZERO);
+            if (isFirst) {
+                spread(now).ifPresent(pause -> checkInSchedule.postpone(now.after(pause)));
+            }
         } else if (requestFailure instanceof RequestFailure.RetryLater postponed) {
             retryOrSwitch(now, postponed.retryAfter());
         } else if (requestFailure instanceof RequestFailure.UnknownHandle) {
@@ -327,6 +402,19 @@ final class MembershipStateMachine {
         } else {
             throw new IllegalStateException("unknown failure " + requestFailure);
         }
+    }
+
+    /** Returns the pause before a new connection; empty if the cluster waits for a report of this instance. */
+    private Optional<Duration> spread(LeaseTime now) {
+        if (leaving || !proof.isRegistered()) {
+            return Optional.empty();
+        }
+        if (localLease instanceof HeldLease held) {
+            return Optional.of(backoffPolicy.holderSpread(checkInSchedule.interval(), now.remainingUntil(held.end())));
+        }
+        return localLease instanceof NotHeld
+                ? Optional.of(backoffPolicy.standbySpread(checkInSchedule.interval()))
+                : Optional.empty();
     }
 
     private void retryOrSwitch(LeaseTime now, Duration hint) {
@@ -379,10 +467,11 @@ final class MembershipStateMachine {
     }
 
     /** The cluster no longer requests a step-down: cancels the stop, unless the application itself wants to stop. */
-    private void cancelStop() {
+    private void cancelStop(LeaseTime now) {
         boolean mayResume = !leaving && !reportedState.isUnelectable();
         if (mayResume && localLease instanceof HeldLease held && held.intent() == Intent.STOP) {
             localLease = held.withIntent(Intent.STAY);
+            progressDeadline.restart(now);
             effects.add(new Effect.ResumeApplication(held.epoch()));
         }
     }
@@ -434,6 +523,14 @@ final class MembershipStateMachine {
         effects.clear();
         return taken;
     }
+
+    /**
+     * Time in which the client reports the instance as unelectable, because its work has stalled, failed or returned at
+     * once.
+     *
+     * @param end {@code length} after the application has stopped; never until then
+     */
+    private record Rest(String reason, Duration length, ClockDeadline end) {}
 
     /**
      * Requests that wait for a response, and the rule for which responses count.

@@ -1,6 +1,8 @@
 package dev.coordinator.client;
 
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -15,7 +17,10 @@ final class PrimaryTaskRunner implements Registration {
 
     private static final BackgroundLog LOG = new BackgroundLog(PrimaryTaskRunner.class);
 
+    private final String name;
     private final PrimaryTask task;
+    private final LeaseClock clock;
+    private final Consumer<WorkEnd> onWorkEnd;
     private final ThreadFactory threads;
     private final Predicate<Epoch> canStart;
     /** Called when the runner is closed and its task has ended. Until then a release of the lease waits for it. */
@@ -26,10 +31,22 @@ final class PrimaryTaskRunner implements Registration {
     private Optional<Epoch> interrupted = Optional.empty();
     private Optional<Thread> running = Optional.empty();
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
+    /** Whether the latest run was asked to stop. */
+    private boolean asked;
+
     private boolean closed;
 
     PrimaryTaskRunner(
-            PrimaryTask task, ThreadFactory threads, Predicate<Epoch> canStart, Consumer<PrimaryTaskRunner> onEnd) {
+            String name,
+            PrimaryTask task,
+            ThreadFactory threads,
+            LeaseClock clock,
+            Predicate<Epoch> canStart,
+            Consumer<WorkEnd> onWorkEnd,
+            Consumer<PrimaryTaskRunner> onEnd) {
+        this.name = name;
+        this.clock = clock;
+        this.onWorkEnd = onWorkEnd;
         this.task = task;
         this.threads = threads;
         this.canStart = canStart;
@@ -61,6 +78,7 @@ final class PrimaryTaskRunner implements Registration {
     /** Interrupts the task; completes when it has ended. */
     synchronized CompletableFuture<Void> stop() {
         pending = Optional.empty();
+        asked = true;
         interrupted = running.isPresent() ? latest : interrupted;
         running.ifPresent(Thread::interrupt);
         return idle;
@@ -71,6 +89,7 @@ final class PrimaryTaskRunner implements Registration {
         boolean ended;
         synchronized (this) {
             closed = true;
+            asked = true;
             pending = Optional.empty();
             running.ifPresent(Thread::interrupt);
             ended = running.isEmpty();
@@ -90,6 +109,7 @@ final class PrimaryTaskRunner implements Registration {
         }
         Epoch epoch = pending.get();
         pending = Optional.empty();
+        asked = false;
         idle = new CompletableFuture<>();
         Thread thread = threads.newThread(() -> run(epoch));
         thread.setName("coordinator-primary-" + epoch);
@@ -101,16 +121,40 @@ final class PrimaryTaskRunner implements Registration {
     private void run(Epoch epoch) {
         try {
             if (canStart.test(epoch)) {
-                task.run(epoch);
+                runTask(epoch);
             } else {
                 skipped(epoch);
             }
-        } catch (InterruptedException e) {
-            LOG.log(Level.DEBUG, "epoch={0} the task for the primary was interrupted", epoch);
-        } catch (Throwable e) {
-            LOG.log(Level.ERROR, "epoch=" + epoch + " the task for the primary failed", e);
         } finally {
             finished();
+        }
+    }
+
+    private void runTask(Epoch epoch) {
+        long beginNanos = nanos();
+        Optional<Throwable> failure = Optional.empty();
+        try {
+            task.run(epoch);
+        } catch (Throwable e) {
+            failure = e instanceof InterruptedException && wasAsked() ? Optional.empty() : Optional.of(e);
+        }
+        Duration lasted = Duration.ofNanos(Math.max(0, nanos() - beginNanos));
+        WorkEnd end = new WorkEnd(epoch, lasted, wasAsked(), failure.map(Throwable::toString));
+        onWorkEnd.accept(end);
+        failure.ifPresentOrElse(
+                thrown -> LOG.log(Level.ERROR, name + " " + end.describe(), thrown),
+                () -> LOG.log(Level.INFO, "{0} {1}", name, end.describe()));
+    }
+
+    private synchronized boolean wasAsked() {
+        return asked;
+    }
+
+    private long nanos() {
+        try {
+            return clock.read().earliestNanos();
+        } catch (UncheckedIOException e) {
+            return 0; // The membership ends anyway.
         }
     }
 

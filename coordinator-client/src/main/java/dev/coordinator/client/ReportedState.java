@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 record ReportedState(Member member, Optional<String> unelectableReason, String audience) {
 
-    private static final int MAX_REASON = 256;
+    static final int MAX_REASON = 256;
     private static final Pattern AUDIENCE = Pattern.compile("[A-Za-z0-9._~:/?#@!$&'()*+,;=%\\[\\]-]{1,256}");
 
     /** Creates a state without signed tokens. */

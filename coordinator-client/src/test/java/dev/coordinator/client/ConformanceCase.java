@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /** Case of clients/conformance, which every client must pass. */
-record ConformanceCase(String name, JsonObject response, List<JsonObject> steps) {
+record ConformanceCase(String name, JsonObject response, long progressDeadlineSeconds, List<JsonObject> steps) {
 
     static List<ConformanceCase> readAll() throws IOException {
         JsonObject table = JsonParser.parseString(
@@ -22,6 +22,9 @@ record ConformanceCase(String name, JsonObject response, List<JsonObject> steps)
                 .map(each -> new ConformanceCase(
                         each.get("name").getAsString(),
                         response,
+                        each.has("progressDeadline")
+                                ? each.get("progressDeadline").getAsLong()
+                                : 0,
                         StreamSupport.stream(each.getAsJsonArray("steps").spliterator(), false)
                                 .map(JsonElement::getAsJsonObject)
                                 .toList()))

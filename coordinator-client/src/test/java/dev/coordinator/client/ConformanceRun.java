@@ -2,12 +2,15 @@ package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import java.time.Duration;
@@ -24,10 +27,9 @@ final class ConformanceRun {
     private static final int UNKNOWN_ROLE = 99;
 
     private final JsonObject standardResponse;
-    private final MembershipStateMachine machine = new MembershipStateMachine(
-            new ReportedState(Member.of("billing", "billing-1"), Optional.empty()),
-            List.of(),
-            new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
+    private ReportedState declared = new ReportedState(Member.of("billing", "billing-1"), Optional.empty());
+    private final MembershipStateMachine machine =
+            new MembershipStateMachine(declared, List.of(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
     private final List<Sent> sent = new ArrayList<>();
     private long monotonic = Duration.ofSeconds(1000).toNanos();
     private long uptime = Duration.ofSeconds(5000).toNanos();
@@ -38,6 +40,7 @@ final class ConformanceRun {
 
     private int node;
     private long stop;
+    private LeaseTime workBegin = clock.read();
     private boolean ended;
 
     /** @param node changes when the client selects another node */
@@ -60,6 +63,13 @@ final class ConformanceRun {
             if (checkIn.nonce() != 0) {
                 fields.put("nonce", Long.toUnsignedString(checkIn.nonce()));
             }
+            Member member = checkIn.reportedState().member();
+            fields.put("address", member.address());
+            fields.put("priority", Integer.toString(member.priority()));
+            fields.put("labels", new Gson().toJson(member.labels()));
+            checkIn.reportedState()
+                    .unelectableReason()
+                    .ifPresent(reason -> fields.putAll(Map.of("electable", "false", "unelectableReason", reason)));
             return fields;
         }
     }
@@ -71,6 +81,9 @@ final class ConformanceRun {
 
     static void of(ConformanceCase conformanceCase) {
         ConformanceRun run = new ConformanceRun(conformanceCase.response());
+        run.machine
+                .progressDeadline()
+                .setLimit(run.clock.read(), Duration.ofSeconds(conformanceCase.progressDeadlineSeconds()));
         for (JsonObject step : conformanceCase.steps()) {
             try {
                 run.check(step);
@@ -113,10 +126,24 @@ final class ConformanceRun {
         } else if (step.has("suspend") || step.has("setUptime")) {
             uptime +=
                     seconds(step, step.has("suspend") ? "suspend" : "setUptime").toNanos();
+        } else if (step.has("unelectable")) {
+            declare(declared.withUnelectableReason(text(step.get("unelectable"))));
+        } else if (step.has("update")) {
+            declare(declared.withMember(updated(declared.member(), step.getAsJsonObject("update"))));
+        } else if (step.has("progress")) {
+            machine.progressDeadline().progress(clock.read());
+            perform(machine.tick(clock.read()));
+        } else if (step.has("shows")) {
+            perform(machine.tick(clock.read()));
+            compare(step.getAsJsonObject("shows"), shown());
         } else if (step.has("stopped")) {
             perform(machine.tick(clock.read()));
             if (workingEpoch() != 0) {
-                perform(machine.release(clock.read()));
+                Duration lasted = Duration.ofNanos(clock.read().latestNanos() - workBegin.latestNanos());
+                Optional<String> failure =
+                        Optional.ofNullable(step.get("failure")).map(JsonElement::getAsString);
+                perform(machine.workEnded(
+                        clock.read(), new WorkEnd(new Epoch(workingEpoch()), lasted, false, failure)));
             }
             perform(machine.applicationStopped(clock.read(), stop));
         } else if (step.has("leave")) {
@@ -129,19 +156,59 @@ final class ConformanceRun {
         }
     }
 
+    private void declare(ReportedState changed) {
+        declared = changed;
+        perform(machine.updateReportedState(clock.read(), changed));
+    }
+
+    private static Member updated(Member member, JsonObject update) {
+        Member result = member;
+        if (update.has("address")) {
+            result = result.address(update.get("address").getAsString());
+        }
+        if (update.has("priority")) {
+            result = result.priority(update.get("priority").getAsInt());
+        }
+        if (update.get("labels") instanceof JsonObject labels) {
+            Map<String, String> values = new HashMap<>();
+            labels.asMap().forEach((key, value) -> values.put(key, value.getAsString()));
+            result = result.labels(values);
+        }
+        return result;
+    }
+
+    private Map<String, String> shown() {
+        MembershipSnapshot snapshot = machine.snapshot();
+        MemberStatus status = snapshot.status();
+        Map<String, String> shown = new HashMap<>();
+        shown.put("role", status.role().name());
+        shown.put("reason", status.reason());
+        shown.put("fails", Boolean.toString(status.failure().isPresent()));
+        status.primary().ifPresent(primary -> shown.put("primary", primary.address()));
+        snapshot.held()
+                .flatMap(held -> snapshot.signedToken().forEpoch(held.epoch()))
+                .ifPresent(token -> shown.put("signedToken", token));
+        return shown;
+    }
+
     private void compare(JsonObject request, Sent actual) {
-        request.entrySet().forEach(field -> {
-            if (field.getKey().equals("node")) {
-                assertThat(actual.node()).isNotEqualTo(sent.get(0).node());
-            } else {
-                assertThat(actual.fields().get(field.getKey()))
-                        .as(field.getKey())
-                        .isEqualTo(
-                                field.getValue().isJsonNull()
-                                        ? null
-                                        : field.getValue().getAsString());
-            }
-        });
+        Map<String, String> fields = new HashMap<>(actual.fields());
+        fields.put("node", actual.node() == sent.get(0).node() ? "same" : "other");
+        compare(request, fields);
+    }
+
+    private static void compare(JsonObject expectedFields, Map<String, String> actual) {
+        expectedFields
+                .asMap()
+                .forEach((name, value) -> assertThat(Optional.ofNullable(actual.get(name)))
+                        .as(name)
+                        .isEqualTo(text(value)));
+    }
+
+    private static Optional<String> text(JsonElement value) {
+        return value.isJsonNull()
+                ? Optional.empty()
+                : Optional.of(value.isJsonPrimitive() ? value.getAsString() : value.toString());
     }
 
     /** Lets time pass and runs due timers, optionally only until the next request. */
@@ -170,7 +237,10 @@ final class ConformanceRun {
                     status == 403
                             ? new RequestFailure.PermanentRejection("403")
                             : new RequestFailure.RetryLater(Integer.toString(status), retryAfter)));
+        } else if (step.has("firstFails") && sent.get(number - 1).node() == 0) {
+            throw new AssertionError("a check-in went to the node that is down");
         } else if (!step.has("respond")) {
+            node++; // The connection manager does that.
             perform(machine.handleFailure(now, request.seq(), new RequestFailure.Unreachable("no usable response")));
         } else if (request instanceof MembershipRequest.LeaveMessage) {
             perform(machine.leaveConfirmed(request.seq()));
@@ -190,6 +260,15 @@ final class ConformanceRun {
                 .setNextCheckInMs(number(json, "nextCheckInMs"))
                 .setNonce(number(json, "nonce"))
                 .setSeq(number(json, "seq"));
+        if (json.has("signedFencingToken")) {
+            response.setSignedFencingToken(json.get("signedFencingToken").getAsString());
+        }
+        if (json.get("primary") instanceof JsonObject primary) {
+            response.setPrimary(Primary.newBuilder()
+                    .setInstanceId(primary.get("instanceId").getAsString())
+                    .setEpoch(number(primary, "epoch"))
+                    .setAddress(primary.has("address") ? primary.get("address").getAsString() : ""));
+        }
         String role = json.get("role").getAsString();
         return role.equals("ROLE_OF_A_LATER_RELEASE")
                 ? response.setRoleValue(UNKNOWN_ROLE).build()
@@ -214,6 +293,8 @@ final class ConformanceRun {
                 sent.add(new Sent(send.message(), node));
             } else if (effect instanceof Effect.SwitchEndpoint) {
                 node++;
+            } else if (effect instanceof Effect.StartApplication) {
+                workBegin = clock.read();
             } else if (effect instanceof Effect.StopApplication stopApplication) {
                 stop = stopApplication.number();
             } else if (effect instanceof Effect.Ended) {

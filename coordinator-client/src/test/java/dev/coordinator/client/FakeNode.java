@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import com.google.protobuf.Int32Value;
+import dev.coordinator.client.internal.NodeProbe;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -11,8 +13,10 @@ import dev.coordinator.v1.SessionResponse;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Node on the loopback interface with scripted responses to check-ins. */
@@ -30,6 +35,8 @@ public final class FakeNode implements AutoCloseable {
     final BlockingQueue<LeaveRequest> leaves = new LinkedBlockingQueue<>();
     public volatile Function<CheckInRequest, Optional<CheckInResponse>> script = request -> Optional.empty();
     volatile boolean streams = true;
+    volatile boolean healthy = true;
+    final AtomicInteger probes = new AtomicInteger();
 
     /** Error that replaces every response. */
     volatile Optional<Status> refusal = Optional.empty();
@@ -45,6 +52,13 @@ public final class FakeNode implements AutoCloseable {
         server = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port), credentials)
                 .addService(new Service())
+                .addService(ServerServiceDefinition.builder("grpc.health.v1.Health")
+                        .addMethod(NodeProbe.CHECK, ServerCalls.asyncUnaryCall((request, responses) -> {
+                            responses.onNext(Int32Value.of(healthy ? 1 : 2));
+                            responses.onCompleted();
+                            probes.incrementAndGet();
+                        }))
+                        .build())
                 .build()
                 .start();
     }

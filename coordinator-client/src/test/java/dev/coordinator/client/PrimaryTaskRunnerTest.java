@@ -15,7 +15,14 @@ final class PrimaryTaskRunnerTest {
         Epoch epoch = new Epoch(7);
         AtomicBoolean stays = new AtomicBoolean();
         LinkedBlockingQueue<Epoch> runs = new LinkedBlockingQueue<>();
-        PrimaryTaskRunner work = new PrimaryTaskRunner(runs::add, Thread::new, any -> stays.get(), any -> {});
+        PrimaryTaskRunner work = new PrimaryTaskRunner(
+                "billing",
+                runs::add,
+                Thread::new,
+                LeaseClock.ofThisMachine(),
+                any -> stays.get(),
+                any -> {},
+                any -> {});
         work.start(epoch);
         work.stop().get(20, TimeUnit.SECONDS);
         assertThat(runs).isEmpty();

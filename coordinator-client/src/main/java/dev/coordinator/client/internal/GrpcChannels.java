@@ -45,6 +45,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcChannels {
 
+    /**
+     * Silence after which a channel for check-ins sends a ping. Longer than the default interval with its jitter: a ping
+     * costs a node half as much as a renewal, and each check-in detects a silent node by its own timeout.
+     */
+    public static final int CHECK_IN_KEEPALIVE_SECONDS = 35;
+
     private static final String SCHEME = "coordinator-host";
 
     private static final int MAX_MESSAGE_BYTES = 256 * 1024;
@@ -57,6 +63,7 @@ public final class GrpcChannels {
     public static ManagedChannel openForCheckIns(
             Endpoint endpoint, ChannelCredentials credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)
+                .keepAliveTime(CHECK_IN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);

@@ -1,0 +1,80 @@
+package dev.coordinator.client;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.client.internal.SimulatedClient.Network;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.LeaveResponse;
+import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.Role;
+import dev.coordinator.v1.RoleReason;
+import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.SessionResponse;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Replacement of the cluster for {@link Coordinator#standalone()}: grants a lease to every instance that is electable.
+ * Serves only the stream of check-ins. Used on the event loop only.
+ */
+final class StandaloneNode implements Network {
+
+    private static final Duration LEASE = Duration.ofDays(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration PAUSE_AFTER_RELEASE = Duration.ofMillis(100);
+
+    /** Latest epoch of each pool. */
+    private final Map<String, Long> epochs = new HashMap<>();
+
+    @Override
+    public Call open(String method, Responses responses) {
+        return new Call() {
+            @Override
+            public void send(byte[] request) {
+                try {
+                    responses.received(
+                            respond(SessionRequest.parseFrom(request)).toByteArray());
+                } catch (InvalidProtocolBufferException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+
+            @Override
+            public void cancel() {}
+        };
+    }
+
+    private SessionResponse respond(SessionRequest request) {
+        SessionResponse.Builder response = SessionResponse.newBuilder().setId(request.getId());
+        return request.hasLeave()
+                ? response.setLeave(LeaveResponse.getDefaultInstance()).build()
+                : response.setCheckIn(checkIn(request.getCheckIn())).build();
+    }
+
+    private CheckInResponse.Builder checkIn(CheckInRequest request) {
+        CheckInResponse.Builder response =
+                CheckInResponse.newBuilder().setSeq(request.getSeq()).setNextCheckInMs(INTERVAL.toMillis());
+        boolean holds = request.getHoldingEpoch() != 0 && !request.getRelease();
+        if (!holds && !request.getElectable()) {
+            return response.setRole(Role.ROLE_UNELECTABLE).setReason(RoleReason.ROLE_REASON_REPORTED_UNELECTABLE);
+        }
+        if (request.getRelease()) {
+            return response.setRole(Role.ROLE_STANDBY)
+                    .setReason(RoleReason.ROLE_REASON_YIELDED)
+                    .setNextCheckInMs(PAUSE_AFTER_RELEASE.toMillis());
+        }
+        long epoch = holds ? request.getHoldingEpoch() : epochs.merge(request.getPool(), 1L, Long::sum);
+        return response.setRole(Role.ROLE_PRIMARY)
+                .setReason(holds ? RoleReason.ROLE_REASON_RENEWED : RoleReason.ROLE_REASON_GRANTED)
+                .setEpoch(epoch)
+                .setLeaseValidMs(LEASE.toMillis())
+                .setPrimary(Primary.newBuilder()
+                        .setInstanceId(request.getInstanceId())
+                        .setEpoch(epoch)
+                        .setAddress(request.getAddress())
+                        .putAllLabels(request.getLabelsMap())
+                        .setConfirmed(true));
+    }
+}

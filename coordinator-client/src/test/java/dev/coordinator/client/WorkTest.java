@@ -1,0 +1,86 @@
+package dev.coordinator.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Work that ends, fails or hangs, in a client without a cluster. */
+final class WorkTest {
+
+    private final Coordinator coordinator = Coordinator.standalone();
+    private final Membership billing =
+            coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:80"));
+    private final BlockingQueue<Long> runs = new LinkedBlockingQueue<>();
+
+    @AfterEach
+    void close() {
+        coordinator.close();
+    }
+
+    @Test
+    void taskThatFailsHandsOverAndRunsAgainAfterARest() throws InterruptedException {
+        BlockingQueue<Long> begins = new LinkedBlockingQueue<>();
+        billing.whilePrimaryThenHandOver(epoch -> {
+            begins.add(System.nanoTime());
+            runs.add(epoch.number());
+            throw new IllegalStateException("no\ndatabase ".repeat(100));
+        });
+
+        assertThat(FakeNode.taken(runs)).isEqualTo(1);
+        assertThat(FakeNode.taken(runs)).isEqualTo(2);
+        long first = FakeNode.taken(begins);
+        assertThat(Duration.ofNanos(FakeNode.taken(begins) - first)).isGreaterThan(Duration.ofMillis(900));
+    }
+
+    @Test
+    void workThatHangsKeepsItsLeaseUntilItHasStopped() throws InterruptedException {
+        Semaphore hang = new Semaphore(0);
+        billing.whilePrimary(epoch -> {
+            runs.add(epoch.number());
+            if (epoch.number() == 1) {
+                hang.acquireUninterruptibly();
+            }
+        });
+        assertThat(FakeNode.taken(runs)).isEqualTo(1);
+
+        billing.progressDeadline(Duration.ofMillis(100));
+        await().until(() -> billing.status().role() == MemberRole.DRAINING);
+        billing.progress();
+        assertThat(billing.fencingToken()).hasValue(1);
+
+        billing.progressDeadline(Duration.ofHours(1));
+        hang.release();
+        assertThat(FakeNode.taken(runs)).isEqualTo(2);
+    }
+
+    @Test
+    void listenerLearnsEachChangeOfThePrimary() throws InterruptedException {
+        BlockingQueue<Optional<String>> addresses = new LinkedBlockingQueue<>();
+        billing.whilePrimaryThenHandOver(epoch -> new CountDownLatch(1).await());
+        billing.onPrimaryChange(primary -> addresses.add(primary.map(KnownPrimary::address)));
+        assertThat(FakeNode.taken(addresses)).contains("10.0.0.7:80");
+
+        billing.unelectable("the disk is full");
+        assertThat(FakeNode.taken(addresses)).isEmpty();
+
+        billing.update(billing.member().address("10.0.0.8:80"));
+        billing.electable();
+        assertThat(FakeNode.taken(addresses)).contains("10.0.0.8:80");
+    }
+
+    @Test
+    void progressDeadlineMustBePositive() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> billing.progressDeadline(Duration.ZERO))
+                .withMessageContaining("from 1 ms");
+    }
+}
