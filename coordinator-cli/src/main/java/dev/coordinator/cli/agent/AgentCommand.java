@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.client.Endpoint;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
 import java.io.IOException;
@@ -13,6 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -88,7 +92,10 @@ public final class AgentCommand extends CliCommand {
         try (ClusterClient cluster = context.clusterClient();
                 Agent agent = Agent.start(
                         new Agent.UpstreamConfig(
-                                cluster.endpoints(), cluster::openAnonymousChannel, context.token(), cluster.timeout()),
+                                shuffled(cluster.endpoints()),
+                                cluster::openAnonymousChannel,
+                                context.token(),
+                                cluster.timeout()),
                         addresses,
                         this::report)) {
             addresses.grpcSocket().ifPresent(address -> report("listening for gRPC on " + address));
@@ -101,6 +108,13 @@ public final class AgentCommand extends CliCommand {
             return ExitStatus.FAILED.code();
         }
         return ExitStatus.OK.code();
+    }
+
+    /** Not all agents begin at the first node. */
+    private static List<Endpoint> shuffled(List<Endpoint> endpoints) {
+        List<Endpoint> copy = new ArrayList<>(endpoints);
+        Collections.shuffle(copy);
+        return copy;
     }
 
     private ListenAddresses listenAddresses() {

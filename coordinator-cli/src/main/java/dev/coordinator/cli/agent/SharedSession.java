@@ -118,7 +118,8 @@ final class SharedSession {
         void tick() {
             boolean isSilent =
                     !sent.isEmpty() && System.nanoTime() - silentSinceNanos > UpstreamConnection.NODE_TIMEOUT_NANOS;
-            if (isSilent || !upstream.isCurrent(channel)) {
+            boolean mayFinish = !sent.isEmpty() && upstream.wasLeftForFirstNode(channel);
+            if (isSilent || (!upstream.isCurrent(channel) && !mayFinish)) {
                 abandon();
             }
         }

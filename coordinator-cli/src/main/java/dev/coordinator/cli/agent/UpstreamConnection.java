@@ -3,6 +3,7 @@ package dev.coordinator.cli.agent;
 import com.google.rpc.Status;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.NodeProbe;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
@@ -24,9 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +37,7 @@ import java.util.stream.Stream;
  * loop, except {@link #connect} and {@link #recordResponse}.
  *
  * <p>It has its own failover, because it must not block, and must know that a node is connected before it sends a
- * request: the agent never repeats one.
+ * request: the agent never repeats one. Some minutes after a failover it returns to the first node, if that serves.
  */
 final class UpstreamConnection {
 
@@ -55,6 +58,10 @@ final class UpstreamConnection {
     private Optional<ManagedChannel> current = Optional.empty();
     private final List<ManagedChannel> draining = new ArrayList<>();
     private Optional<ManagedChannel> connecting = Optional.empty();
+    private final Supplier<Duration> probePause;
+    private OptionalLong nextProbeNanos = OptionalLong.empty();
+    private Optional<ManagedChannel> probed = Optional.empty();
+    private Optional<Channel> leftForFirstNode = Optional.empty();
     private int position;
     private OptionalLong unavailableSinceNanos = OptionalLong.empty();
     private boolean closed;
@@ -62,6 +69,12 @@ final class UpstreamConnection {
 
     /** @param reporter receives a message whenever the connected node changes, or no node can be reached */
     UpstreamConnection(Agent.UpstreamConfig config, EventLoop loop, Consumer<String> reporter) {
+        this(config, loop, reporter, () -> NodeProbe.pause(ThreadLocalRandom.current()));
+    }
+
+    UpstreamConnection(
+            Agent.UpstreamConfig config, EventLoop loop, Consumer<String> reporter, Supplier<Duration> probePause) {
+        this.probePause = probePause;
         this.endpoints = List.copyOf(config.endpoints());
         this.channelFactory = config.channelFactory();
         this.token = config.token();
@@ -182,14 +195,50 @@ final class UpstreamConnection {
      */
     void recordResponse(Channel channel, boolean serves) {
         loop.execute(() -> {
-            if (serves || !isCurrent(channel)) {
-                unavailableSinceNanos = isCurrent(channel) ? OptionalLong.empty() : unavailableSinceNanos;
+            if (!isCurrent(channel)) {
+                return;
+            }
+            if (serves) {
+                unavailableSinceNanos = OptionalLong.empty();
+                returnToFirstNode(channel);
             } else if (unavailableSinceNanos.isEmpty()) {
                 unavailableSinceNanos = OptionalLong.of(System.nanoTime());
             } else if (System.nanoTime() - unavailableSinceNanos.getAsLong() > NODE_TIMEOUT_NANOS) {
                 disconnect(channel);
             }
         });
+    }
+
+    private void returnToFirstNode(Channel serving) {
+        if (closed || endpoint().equals(endpoints.get(0))) {
+            nextProbeNanos = OptionalLong.empty();
+        } else if (nextProbeNanos.isEmpty()) {
+            nextProbeNanos =
+                    OptionalLong.of(System.nanoTime() + probePause.get().toNanos());
+        } else if (System.nanoTime() - nextProbeNanos.getAsLong() >= 0 && probed.isEmpty()) {
+            nextProbeNanos = OptionalLong.empty();
+            ManagedChannel first = channelFactory.apply(endpoints.get(0));
+            probed = Optional.of(first);
+            NodeProbe.send(withToken(first), serves -> loop.execute(() -> probeEnded(serving, first, serves)));
+        }
+    }
+
+    private void probeEnded(Channel serving, ManagedChannel first, boolean serves) {
+        probed = Optional.empty();
+        if (!serves || closed || !isCurrent(serving)) {
+            first.shutdownNow();
+            return;
+        }
+        disconnect(serving);
+        leftForFirstNode = Optional.of(serving);
+        position = 0;
+        current = Optional.of(first);
+        report("connected to " + endpoint());
+    }
+
+    /** Whether this channel was left although its node serves. */
+    boolean wasLeftForFirstNode(Channel channel) {
+        return leftForFirstNode.filter(channel::equals).isPresent();
     }
 
     boolean isCurrent(Channel channel) {
@@ -213,7 +262,7 @@ final class UpstreamConnection {
     /** Closes all connections, and returns the channels that are terminating. */
     List<ManagedChannel> close() {
         closed = true;
-        List<ManagedChannel> all = Stream.of(draining.stream(), connecting.stream(), current.stream())
+        List<ManagedChannel> all = Stream.of(draining.stream(), connecting.stream(), probed.stream(), current.stream())
                 .flatMap(channels -> channels)
                 .toList();
         all.forEach(ManagedChannel::shutdownNow);

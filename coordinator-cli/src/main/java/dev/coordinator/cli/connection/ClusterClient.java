@@ -3,6 +3,7 @@ package dev.coordinator.cli.connection;
 import dev.coordinator.cli.connection.NodeConnection.PendingCall;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -254,11 +255,13 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Opens a separate channel to one node, without a token. The caller shuts it down before this client is closed.
+     * Opens a separate channel for the check-ins of others, without a token. The caller shuts it down before this client is closed.
      * Thread-safe.
      */
     public ManagedChannel openAnonymousChannel(Endpoint endpoint) {
-        return NodeConnection.openChannel(endpoint, credentials, Optional.empty(), group());
+        return NodeConnection.channelBuilder(endpoint, credentials, Optional.empty(), group())
+                .keepAliveTime(GrpcChannels.CHECK_IN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .build();
     }
 
     /**

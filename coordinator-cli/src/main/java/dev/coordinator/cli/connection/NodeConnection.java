@@ -45,14 +45,22 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
             Supplier<ChannelCredentials> credentials,
             Optional<ClientToken> token,
             EventLoopGroup group) {
+        return channelBuilder(endpoint, credentials, token, group).build();
+    }
+
+    /** Returns the builder of {@link #openChannel}. */
+    static NettyChannelBuilder channelBuilder(
+            Endpoint endpoint,
+            Supplier<ChannelCredentials> credentials,
+            Optional<ClientToken> token,
+            EventLoopGroup group) {
         NettyChannelBuilder builder = GrpcChannels.builder(endpoint, credentials, token.map(ClientToken::interceptor));
         if (endpoint instanceof TcpEndpoint) {
             builder.channelType(NioSocketChannel.class);
         }
         return builder.eventLoopGroup(group)
                 .offloadExecutor(NodeConnection::runOnNewThread)
-                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-                .build();
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES);
     }
 
     /** Resolves a host name. The library's own thread pool would load 50 classes for the names of its threads. */
