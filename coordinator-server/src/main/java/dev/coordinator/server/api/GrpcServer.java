@@ -45,7 +45,9 @@ final class GrpcServer {
     private static final int MAX_RESETS = 200;
     private static final int RESETS_WINDOW_SECONDS = 30;
     private static final int HANDSHAKE_SECONDS = 10;
-    private static final int KEEPALIVE_SECONDS = 30;
+    /** Longer than the default interval of check-ins: a ping costs half as much as a renewal. */
+    private static final int KEEPALIVE_SECONDS = 60;
+
     private static final int KEEPALIVE_TIMEOUT_SECONDS = 10;
     private static final int MIN_CLIENT_KEEPALIVE_SECONDS = 5;
     private static final int IDLE_MINUTES = 10;
