@@ -130,6 +130,41 @@
       </properties>
     </profile>
 
+    <!-- -Dnewest.java=JAVA_HOME: runs the launch scripts, TLS and a failover once more, on that Java. -->
+    <profile>
+      <id>newest-java</id>
+      <activation>
+        <property>
+          <name>newest.java</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>newest-java</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <jvm>${newest.java}/bin/java</jvm>
+                  <reportNameSuffix>newest-java</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-newest-java.xml</summaryFile>
+                  <includes>
+                    <include>**/LaunchScriptIT.java</include>
+                    <include>**/TlsIT.java</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- mvn -B verify -DskipTests -Pfigures: measures a cluster of three processes, prints lines that begin with FIGURE. -->
     <profile>
       <id>figures</id>
