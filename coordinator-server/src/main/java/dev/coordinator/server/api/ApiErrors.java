@@ -119,6 +119,16 @@ final class ApiErrors {
         return authenticationFailure.isTemporary() ? withRetryDelay(error, RETRY_MILLIS) : error.build();
     }
 
+    /** The caller's grants don't identify one instance. */
+    static Status ambiguousCaller(Caller caller) {
+        String why = caller.isAuthenticated()
+                ? "the check_in grants of " + caller.principal()
+                        + " must name exactly one pool and one instance, without *"
+                : "the cluster has no access rules, so no token names a pool and an instance; set api.access";
+        return error(Code.FAILED_PRECONDITION, why, "AMBIGUOUS_CALLER", Map.of())
+                .build();
+    }
+
     /** The caller lacks a permission; the error names it. */
     static Status permissionDenied(String principal, RequiredPermission required, Optional<String> claimProblem) {
         Map<String, String> metadata = new HashMap<>();

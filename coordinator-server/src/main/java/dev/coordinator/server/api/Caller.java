@@ -82,6 +82,11 @@ final class Caller {
         return authentication.flatMap(known -> known.claimProblem(required.permission()));
     }
 
+    /** Returns the only check-in that the caller is permitted; empty if there are several. */
+    Optional<RequiredPermission> onlyCheckIn() {
+        return authentication.flatMap(Authentication::onlyCheckIn);
+    }
+
     boolean mayRead(String pool) {
         return authentication.isEmpty()
                 || authentication.get().isPermitted(RequiredPermission.ofPool(Permission.READ, pool));

@@ -67,6 +67,7 @@ final class MethodPermissions {
                 PoolServiceGrpc.getListPoolsMethod(),
                 ClusterServiceGrpc.getStatusMethod(),
                 ClusterServiceGrpc.getListNodeChangesMethod());
+        always(CHECK_IN_ANY_POOL, PoolServiceGrpc.getGetOwnInstanceMethod());
         always(READ_ALL_POOLS, ClusterServiceGrpc.getGetMetricsMethod());
     }
 

@@ -18,6 +18,8 @@ import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.GetInstanceRequest;
 import dev.coordinator.v1.GetInstanceResponse;
+import dev.coordinator.v1.GetOwnInstanceRequest;
+import dev.coordinator.v1.GetOwnInstanceResponse;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.Instance;
@@ -140,6 +142,19 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                         .build();
                             });
                 });
+    }
+
+    @Override
+    public void getOwnInstance(GetOwnInstanceRequest request, StreamObserver<GetOwnInstanceResponse> observer) {
+        Responder<GetOwnInstanceResponse> responder = Responder.to(observer, executors);
+        Caller caller = Caller.current();
+        caller.onlyCheckIn()
+                .ifPresentOrElse(
+                        only -> responder.send(() -> GetOwnInstanceResponse.newBuilder()
+                                .setPool(only.pool())
+                                .setInstanceId(only.instance())
+                                .build()),
+                        () -> responder.fail(ApiErrors.ambiguousCaller(caller)));
     }
 
     @Override

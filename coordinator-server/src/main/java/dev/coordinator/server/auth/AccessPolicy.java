@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * One version of the access rules and of the issuers' keys, prepared for evaluation. Caches a bounded number of results; the next version starts
@@ -329,6 +330,21 @@ final class AccessPolicy {
 
         GrantedPermissions {
             rules = List.copyOf(rules);
+        }
+
+        Optional<RequiredPermission> onlyCheckIn() {
+            List<Rule> checkIns = rules.stream()
+                    .filter(rule -> !rule.pools().isEmpty() && !rule.instances().isEmpty())
+                    .toList();
+            return onlyName(checkIns.stream().flatMap(rule -> rule.pools().stream()))
+                    .flatMap(pool -> onlyName(checkIns.stream().flatMap(rule -> rule.instances().stream()))
+                            .map(instance -> RequiredPermission.checkIn(pool, instance)));
+        }
+
+        private static Optional<String> onlyName(Stream<Glob> patterns) {
+            List<Optional<String>> names =
+                    patterns.map(Glob::literal).distinct().toList();
+            return names.size() == 1 ? names.get(0) : Optional.empty();
         }
 
         boolean allows(RequiredPermission required) {

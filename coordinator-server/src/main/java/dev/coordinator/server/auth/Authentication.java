@@ -38,6 +38,11 @@ public final class Authentication {
         return now.failure().isEmpty() && now.grantedPermissions().allows(required);
     }
 
+    /** Returns the only check-in that the rules in force permit; empty if there are none or several. */
+    public Optional<RequiredPermission> onlyCheckIn() {
+        return currentStatus().grantedPermissions().onlyCheckIn();
+    }
+
     /** Explains why the caller's grants of this permission match nothing; empty: its claims are not the cause. */
     public Optional<String> claimProblem(Permission permission) {
         CredentialStatus now = currentStatus();

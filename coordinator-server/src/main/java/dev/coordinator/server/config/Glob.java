@@ -1,6 +1,7 @@
 package dev.coordinator.server.config;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Pattern for names in which each {@code *} matches any characters, or none. Matching takes time linear in each part.
@@ -18,6 +19,11 @@ public final class Glob {
     /** Parses text in which every star is a wildcard. */
     public static Glob parse(String text) {
         return new Glob(List.of(text.split("\\*", -1)));
+    }
+
+    /** Returns the only name that matches; empty if the pattern has a star. */
+    public Optional<String> literal() {
+        return parts.size() == 1 ? Optional.of(parts.get(0)) : Optional.empty();
     }
 
     public boolean matchesEverything() {

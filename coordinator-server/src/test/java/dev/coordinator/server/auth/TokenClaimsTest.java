@@ -11,6 +11,8 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,6 +134,25 @@ final class TokenClaimsTest {
         assertThat(new AccessNode(folder, grants).control().deadGrants())
                 .hasSize(4)
                 .allMatch(text -> text.endsWith("jwt lists no issuer"));
+    }
+
+    @Test
+    void tokenIdentifiesAnInstanceOnlyIfItsGrantsNameExactlyOne() throws Exception {
+        AccessNode node = new AccessNode(folder, ISSUER.formatted(name), """
+                grants:
+                  - {to: ["*"], may: [check_in], pools: ["${claims.pool}"], instances: ["${name}"]}
+                  - {to: [wide], may: [check_in], pools: [shop], instances: ["*"]}
+                  - {to: ["*"], may: [read], pools: ["*"]}
+                """);
+        BiFunction<String, Object, Optional<RequiredPermission>> only =
+                (subject, pool) -> known(node.showing(issuer.signed(TestTokenIssuer.about(subject, NOW.plusSeconds(60))
+                                .claim("pool", pool))))
+                        .onlyCheckIn();
+
+        assertThat(only.apply("a", "shop")).contains(RequiredPermission.checkIn("shop", "a"));
+        assertThat(only.apply("a", List.of("shop", "bills"))).isEmpty();
+        assertThat(only.apply("a", "")).isEmpty();
+        assertThat(only.apply("wide", "shop")).isEmpty();
     }
 
     private AuthenticationResult caller(String pools, Map<String, Object> claims) throws ConfigurationException {
