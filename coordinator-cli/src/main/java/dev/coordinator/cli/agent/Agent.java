@@ -3,6 +3,7 @@ package dev.coordinator.cli.agent;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
+import dev.coordinator.cli.cycle.NodeCalls;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.EventLoops;
@@ -30,12 +31,14 @@ final class Agent implements AutoCloseable {
     private final SharedSession session;
     private final LocalSessions sessions;
     private final AgentListeners listeners;
+    private final NodeCalls nodeCalls;
 
     private Agent(EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
             throws IOException {
         this.loops = loops;
         loop = loops.group().next();
         upstreamConnection = new UpstreamConnection(upstream, loop, reporter);
+        nodeCalls = new UpstreamCalls(upstreamConnection, upstream.timeout().plus(GRACE));
         sessions = new LocalSessions(loop);
         session = new SharedSession(upstreamConnection, loop, sessions);
         AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
@@ -95,6 +98,11 @@ final class Agent implements AutoCloseable {
         body.addProperty(field, problems.isEmpty());
         body.add("reasons", reasons);
         return new LocalRoute.Page(problems.isEmpty() ? 200 : 503, "application/json", body + "\n");
+    }
+
+    /** Returns blocking access to the cluster over the agent's connection. */
+    NodeCalls nodeCalls() {
+        return nodeCalls;
     }
 
     OptionalInt grpcPort() {

@@ -6,10 +6,15 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.cycle.CycleIdentity;
+import dev.coordinator.cli.cycle.CycleServer;
+import dev.coordinator.cli.cycle.CycleSettings;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.Member;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -43,6 +48,8 @@ import picocli.CommandLine.Option;
             "  curl --unix-socket /run/coordinator-agent/http.sock -X POST \\",
             "      http://localhost/v1/pools/billing/instances/a:checkIn",
             "  coordctl --endpoints unix:/run/coordinator-agent/api.sock join billing b",
+            "  coordctl agent --cycle-socket /var/run/cycle/api/api.sock \\",
+            "      --pool billing --id billing-1",
         })
 public final class AgentCommand extends CliCommand {
 
@@ -85,9 +92,35 @@ public final class AgentCommand extends CliCommand {
     @Nullable
     private Integer httpPort;
 
+    @Option(
+            names = "--cycle-socket",
+            order = 5,
+            paramLabel = "PATH",
+            description = "Serve the check-in API of the Cycle platform on this socket. Without --pool and --id, each "
+                    + "caller's token decides pool and instance.")
+    @Nullable
+    private Path cycleSocket;
+
+    @Option(names = "--pool", order = 6, paramLabel = "POOL", description = "The pool of the caller on --cycle-socket.")
+    @Nullable
+    private String pool;
+
+    @Option(names = "--id", order = 7, paramLabel = "INSTANCE", description = "The id of that instance.")
+    @Nullable
+    private String instance;
+
+    @Option(
+            names = "--hostname",
+            order = 8,
+            paramLabel = "NAME",
+            description = "The host name by which that instance finds its id. Default: that of the agent.")
+    @Nullable
+    private String hostname;
+
     @Override
     public Integer call() throws InterruptedException {
         ListenAddresses addresses = listenAddresses();
+        Optional<CycleSettings> cycleSettings = cycleSettings();
         context.onInterrupt(stopRequested::countDown, STOP_TIMEOUT);
         try (ClusterClient cluster = context.clusterClient();
                 Agent agent = Agent.start(
@@ -102,6 +135,9 @@ public final class AgentCommand extends CliCommand {
             addresses.httpSocket().ifPresent(address -> report("listening for HTTP on " + address));
             agent.grpcPort().ifPresent(port -> report("listening for gRPC on " + LOOPBACK + ":" + port));
             agent.httpPort().ifPresent(port -> report("listening for HTTP on " + LOOPBACK + ":" + port));
+            if (cycleSettings.isPresent()) {
+                serveCycleUntilStopped(cycleSettings.get(), agent);
+            }
             stopRequested.await();
         } catch (IOException e) {
             context.printError(String.valueOf(e.getMessage()));
@@ -117,10 +153,51 @@ public final class AgentCommand extends CliCommand {
         return copy;
     }
 
+    private void serveCycleUntilStopped(CycleSettings settings, Agent agent) throws IOException, InterruptedException {
+        CycleServer server = CycleServer.start(settings, agent.nodeCalls(), this::report);
+        try (server) {
+            report("listening for Cycle's API on " + settings.socket());
+            stopRequested.await();
+        }
+    }
+
+    private Optional<CycleSettings> cycleSettings() {
+        Optional<CycleIdentity> sidecar = Optional.empty();
+        if (cycleSocket != null && pool != null && instance != null) {
+            sidecar = Optional.of(sidecar(pool, instance));
+        } else if (pool != null || instance != null || hostname != null) {
+            throw new UsageException("A sidecar needs all of --cycle-socket, --pool and --id.");
+        }
+        return cycleSocket == null
+                ? Optional.empty()
+                : Optional.of(
+                        new CycleSettings(new UnixListenAddress(cycleSocket.toAbsolutePath(), permissions()), sidecar));
+    }
+
+    private CycleIdentity sidecar(String poolName, String id) {
+        String host = hostname == null ? kernelHostName().orElse(id) : hostname;
+        try {
+            Member valid = Member.of(poolName, id).label("hostname", host);
+            return new CycleIdentity(valid.pool(), valid.instanceId(), host);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("Invalid --pool, --id or --hostname: " + e.getMessage() + ".");
+        }
+    }
+
+    /** The name that programs in the same pod see. The variable HOSTNAME may differ from it. */
+    private Optional<String> kernelHostName() {
+        try {
+            return Optional.of(Files.readString(context.root().resolve("proc/sys/kernel/hostname"))
+                    .strip());
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
+    }
+
     private ListenAddresses listenAddresses() {
-        if (sockets == null && grpcPort == null && httpPort == null) {
+        if (sockets == null && cycleSocket == null && grpcPort == null && httpPort == null) {
             throw new UsageException(
-                    "The agent needs an address to listen on: set --sockets DIR, --grpc-port or --http-port.");
+                    "The agent needs an address to listen on: set --sockets DIR, --grpc-port, --http-port or --cycle-socket.");
         }
         Set<PosixFilePermission> permissions = permissions();
         Optional<Path> directory = Optional.ofNullable(sockets).map(Path::toAbsolutePath);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Connection to the cluster: to one node at a time, and to the next one when that fails. Confined to the agent's event
- * loop, except {@link #connect} and {@link #recordResponse}.
+ * loop, except where a method says so.
  *
  * <p>It has its own failover, because it must not block, and must know that a node is connected before it sends a
  * request: the agent never repeats one. Some minutes after a failover it returns to the first node, if that serves.
@@ -239,6 +239,11 @@ final class UpstreamConnection {
     /** Whether this channel was left although its node serves. */
     boolean wasLeftForFirstNode(Channel channel) {
         return leftForFirstNode.filter(channel::equals).isPresent();
+    }
+
+    /** Abandons a node that has not responded in time. Thread-safe. */
+    void recordSilence(Channel channel) {
+        loop.execute(() -> disconnect(channel));
     }
 
     boolean isCurrent(Channel channel) {

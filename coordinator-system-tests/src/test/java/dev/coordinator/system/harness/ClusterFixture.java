@@ -45,11 +45,17 @@ public final class ClusterFixture implements AutoCloseable {
     private String output = "";
 
     public ClusterFixture(Path folder, int nodes) throws IOException, InterruptedException {
+        this(folder, nodes, Map.of());
+    }
+
+    /** @param environment further variables of the nodes */
+    public ClusterFixture(Path folder, int nodes, Map<String, String> environment)
+            throws IOException, InterruptedException {
         this.folder = folder;
         Files.writeString(program(), PROGRAM);
         Files.setPosixFilePermissions(program(), PosixFilePermissions.fromString("rwx------"));
         Files.createFile(written());
-        this.nodes = NodeProcesses.begin(folder, nodes, (log, command) -> launch(log, Map.of(), command));
+        this.nodes = NodeProcesses.begin(folder, nodes, (log, command) -> launch(log, environment, command));
     }
 
     /** Starts another cluster from a backup, in a folder of this name. */
