@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
@@ -8,6 +9,7 @@ import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
+import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.node.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.Restore.RestoreOptions;
 import dev.coordinator.server.node.Restore.RestoredClusterId;
@@ -61,6 +63,9 @@ final class ConfigureCommand implements Callable<Integer> {
 
     /** The file that the systemd unit names. */
     private static final Path DEFAULT_CONFIG_FILE = Path.of("/etc/coordinator/coordinator.yaml");
+
+    /** Data directory of the configuration that the Linux packages install. */
+    private static final Path INSTALLED_DATA = Path.of("/var/lib/coordinator/local");
 
     @CommandLine.Option(names = "--node", required = true, paramLabel = "ID", description = "Id of this node.")
     private String node = "";
@@ -181,6 +186,13 @@ final class ConfigureCommand implements Callable<Integer> {
         certificates.ifPresent(folder -> setTls(text, folder));
         rules.ifPresent(copy -> setAccess(text, copy));
         files.write(text, replaces, user, out);
+        if (!replaces
+                && DataDirectory.hasData(INSTALLED_DATA)
+                && !directory.equals(INSTALLED_DATA)
+                && configFile.equals(DEFAULT_CONFIG_FILE)) {
+            out.println("This is a new cluster. The pools of the installed single node stay in " + INSTALLED_DATA
+                    + " and are not used. If applications use that node, stop them first: epochs begin again.");
+        }
         out.println("Wrote " + configFile);
         if (moves) {
             out.println("This node has a new address, which the cluster must learn: coordctl cluster move, or if most"
@@ -219,7 +231,10 @@ final class ConfigureCommand implements Callable<Integer> {
         if (configured.isEmpty()) {
             return fresh;
         }
-        Path present = Path.of(configured.get()).toAbsolutePath();
+        Optional<Path> known = PathText.parse(configured.get()).filter(path -> path.isAbsolute() || data != null);
+        Path present = known.orElseThrow(() -> usage("node.data_dir of " + file + " is " + configured.get()
+                        + ", which is no absolute path. Name the data directory with --data."))
+                .toAbsolutePath();
         boolean hasData = DataDirectory.hasData(present);
         if (!isSameNode(existing)) {
             if (hasData && data == null) {
@@ -231,15 +246,15 @@ final class ConfigureCommand implements Callable<Integer> {
             return fresh;
         }
         boolean startsAgain = join || backup != null;
+        boolean isSameCluster = clusterId == null || existing.find("cluster.id").equals(Optional.of(clusterId));
         if (data == null) {
-            if (!hasData && !startsAgain && clusterId == null) {
+            if (!hasData && !startsAgain && isSameCluster) {
                 throw refusal("there is no data in " + present + ", the node.data_dir of " + file
                         + ". Check the mount. If the data is lost, use --join or --restore. If this node has never run,"
                         + " add --data " + present);
             }
             return present;
         }
-        boolean isSameCluster = clusterId == null || existing.find("cluster.id").equals(Optional.of(clusterId));
         if (hasData && !DataDirectory.hasData(fresh) && !startsAgain && isSameCluster) {
             throw refusal("node " + node + " has its data in " + present + ", and " + fresh + " has none. Stop the node"
                     + " and move the data there first, or leave out --data. To start without it, use --join, --restore"
@@ -418,6 +433,11 @@ final class ConfigureCommand implements Callable<Integer> {
         boolean exists = identity.filter(found -> !join || !found.storageId().equals(StorageId.FIRST))
                 .isPresent();
         BootstrapCommand.NewClusterCheck check = new BootstrapCommand.NewClusterCheck();
+        if (backup != null && exists) {
+            // Fails unless the cluster id was made for this backup, so that a second restore doesn't seem to succeed.
+            Restore unused = Restore.resume(
+                    loaded.cluster().id(), BackupFile.read(backup), restoreOptions, System.currentTimeMillis());
+        }
         if (backup != null && !exists) {
             RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out);
         } else if (join && !exists) {

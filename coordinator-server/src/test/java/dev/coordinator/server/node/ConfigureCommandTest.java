@@ -12,6 +12,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
+import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
@@ -352,11 +353,36 @@ final class ConfigureCommandTest {
         assertThat(overwrite("n1", "--cluster", nodes("n1")))
                 .as("not mounted")
                 .isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(overwrite(
+                        "n1",
+                        "--cluster",
+                        nodes("n1"),
+                        "--cluster-id",
+                        read("n1").cluster().id()))
+                .as("not mounted, and the id is repeated")
+                .isEqualTo(ServerExitStatus.DATA_REFUSED);
         assertThat(config()).hasContent(before);
 
         assertThat(overwrite("n1", "--cluster", nodes("n1"), "--data", other.toString()))
                 .isZero();
         assertThat(read("n1").node().dataDir()).isEqualTo(other);
+    }
+
+    @Test
+    void dataDirectoryIsReadAsTheNodeReadsIt() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"))).isZero();
+        Path data = folder.resolve("data-n1");
+        String text = Files.readString(config());
+        Path fromHome = PathText.parse("~").orElseThrow().relativize(data);
+
+        Files.writeString(config(), text.replace(data.toString(), "data-n1"));
+        assertThat(overwrite("n1", "--cluster", nodes("n1"))).as("relative").isEqualTo(ServerExitStatus.USAGE);
+        Files.writeString(config(), text.replace(data.toString(), "~/" + fromHome));
+        assertThat(overwrite("n1", "--cluster", nodes("n1")))
+                .as(output.toString())
+                .isZero();
+
+        assertThat(read("n1").node().dataDir().normalize()).isEqualTo(data);
     }
 
     @Test
@@ -416,6 +442,9 @@ final class ConfigureCommandTest {
         assertThat(output.toString()).contains("It starts with entry 42 of cluster old");
         assertThat(folder.resolve("data-n1/snapshot")).isNotEmptyDirectory();
         assertThat(overwrite("n1", options)).as("can be repeated").isZero();
+        assertThat(overwrite("n1", "--cluster", nodes("n1"), "--restore", backup + ".other"))
+                .as("another backup")
+                .isNotZero();
         assertThat(overwrite("n1", "--cluster", nodes("n1"), "--http")).isZero();
         assertThat(read("n1").cluster().id()).isEqualTo(id);
     }
