@@ -29,7 +29,8 @@ final class ClaimPath {
         if (levelsLeft == 0) {
             return Stream.empty();
         }
-        if (value instanceof List<?> list) {
+        // Only at the end. Two paths through one list of objects would combine values of different objects.
+        if (value instanceof List<?> list && path.isEmpty()) {
             return list.stream().flatMap(item -> find(item, path, levelsLeft - 1));
         }
         if (value instanceof Map<?, ?> object) {

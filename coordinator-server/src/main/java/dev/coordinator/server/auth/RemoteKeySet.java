@@ -163,7 +163,7 @@ final class RemoteKeySet {
             throw new IllegalArgumentException("the URL is that of a discovery document; use its jwks_uri");
         }
         try {
-            return IssuerKeys.parse(body);
+            return IssuerKeys.parsePublished(body);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("the response " + e.getMessage(), e);
         }

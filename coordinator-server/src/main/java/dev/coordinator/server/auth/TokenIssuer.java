@@ -181,6 +181,24 @@ final class TokenIssuer {
             return new IssuerKeys(keys);
         }
 
+        /**
+         * Parses what an issuer publishes. Keys that a node can't use are left out, even all: the issuer has still
+         * withdrawn the earlier ones.
+         *
+         * @throws IllegalArgumentException if it is no set of keys; says why
+         */
+        static IssuerKeys parsePublished(String text) {
+            List<JWK> all = text.contains("-----BEGIN ") ? pem(text) : set(text);
+            return new IssuerKeys(all.stream()
+                    .filter(key -> isVerificationKey(key) && !key.isPrivate() && !isWeak(key))
+                    .limit(MAX_KEYS)
+                    .toList());
+        }
+
+        private static boolean isWeak(JWK key) {
+            return key instanceof RSAKey && key.size() < MIN_RSA_BITS;
+        }
+
         /** Parses a JWK set or a single JWK. */
         private static List<JWK> set(String text) {
             try {
@@ -248,7 +266,7 @@ final class TokenIssuer {
             if (key.isPrivate()) {
                 throw new IllegalArgumentException("contains a private key; a node needs only the public key");
             }
-            if (key instanceof RSAKey && key.size() < MIN_RSA_BITS) {
+            if (isWeak(key)) {
                 throw new IllegalArgumentException(
                         "has an RSA key of " + key.size() + " bits; at least " + MIN_RSA_BITS + " are required");
             }

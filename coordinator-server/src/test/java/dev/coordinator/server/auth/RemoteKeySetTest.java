@@ -108,6 +108,16 @@ final class RemoteKeySetTest {
     }
 
     @Test
+    void issuerCanWithdrawItsLastKey() {
+        awaitKeys();
+        published = "{\"keys\": []}";
+        node.write(rules(server.url().toString(), ", refresh: 1s"));
+        node.reloadRules();
+
+        eventually(() -> assertThat(reasonFor(first)).isNotEqualTo(CredentialProblem.KEYS_UNAVAILABLE));
+    }
+
+    @Test
     void keysStayInUseWhileTheIssuerFails() {
         awaitKeys();
         status = 503;

@@ -37,6 +37,15 @@ final class TokenClaimsTest {
     }
 
     @Test
+    void pathDoesNotLeadThroughAListOfObjects() {
+        Map<String, Object> claims =
+                Map.of("m", List.of(Map.of("org", "a"), Map.of("org", "b")), "l", List.of("a", "b"));
+
+        assertThat(ClaimPath.values(claims, "m.org")).isEmpty();
+        assertThat(ClaimPath.values(claims, "l")).containsExactly("a", "b");
+    }
+
+    @Test
     void pathLeadsThroughObjectsWhoseNamesHaveDots() throws Exception {
         Map<String, Object> claims =
                 Map.of("kubernetes.io", Map.of("namespace", "shop", "pod", Map.of("name", "worker-0")));
@@ -64,7 +73,7 @@ final class TokenClaimsTest {
 
     @Test
     void claimsMayBeNumbersAndHaveUrlsAsNames() throws Exception {
-        Map<String, Object> claims = Map.of("https://x.example/teams", List.of(Map.of("id", 7), Map.of("id", 8)));
+        Map<String, Object> claims = Map.of("https://x.example/teams", Map.of("id", List.of(7, 8)));
 
         Authentication caller = known(caller("team-${claims.https://x.example/teams.id}", claims));
 
