@@ -6,11 +6,14 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -47,9 +50,24 @@ public final class DurableFiles {
             if (links == MAX_LINKS) {
                 throw new FileSystemException(named.toString(), null, "is a loop of links");
             }
+            requireTrusted(target);
             target = target.resolveSibling(Files.readSymbolicLink(target));
         }
         return target;
+    }
+
+    /** As Linux does: in a folder like /tmp, another user could have placed the link to have any file replaced. */
+    private static void requireTrusted(Path link) throws IOException {
+        Path folder = link.toAbsolutePath().resolveSibling(".");
+        if (!link.getFileSystem().supportedFileAttributeViews().contains("posix")
+                || !Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_WRITE)) {
+            return;
+        }
+        UserPrincipal owner = Files.getOwner(link, LinkOption.NOFOLLOW_LINKS);
+        if (!owner.equals(Files.getOwner(folder)) && !owner.getName().equals(System.getProperty("user.name"))) {
+            throw new FileSystemException(
+                    link.toString(), null, "is a link of another user, in a folder where everyone may write");
+        }
     }
 
     /** Writes a file atomically: after a crash it has either the old or the new content. */

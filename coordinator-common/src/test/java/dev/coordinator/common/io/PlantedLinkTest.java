@@ -1,0 +1,29 @@
+package dev.coordinator.common.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links in a folder where everyone may write. */
+final class PlantedLinkTest {
+
+    @Test
+    void linkOfAnotherUserIsNotFollowed(@TempDir Path folder) throws IOException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("target"));
+        assertThat(DurableFiles.regularTarget(link)).isEqualTo(folder.resolve("target"));
+        assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can give a link away");
+
+        Files.setAttribute(link, "unix:uid", 64_999, LinkOption.NOFOLLOW_LINKS);
+
+        assertThatThrownBy(() -> DurableFiles.regularTarget(link)).hasMessageContaining("link of another user");
+    }
+}
