@@ -104,6 +104,8 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     /** @param onEnd runs, on any thread, when the server has the connection or it is closed */
     void begin(Runnable onEnd) {
         this.onEnd = onEnd;
+        // Not in channelInactive: a connection that closes while it moves has lost its handlers by then.
+        var unused = channel.closeFuture().addListener(closed -> onEnd.run());
         phase = Phase.HANDSHAKING;
         SslHandler tls = context.newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(0);
@@ -146,7 +148,6 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext ctx) {
         deadline.cancel(false);
         early = Unpooled.buffer(0);
-        onEnd.run();
         ctx.fireChannelInactive();
     }
 

@@ -92,7 +92,7 @@ public final class ListenerTls {
     /**
      * The context for incoming connections.
      *
-     * @param protocols for ALPN, the preferred one first; empty: no ALPN
+     * @param protocols for ALPN, the preferred one first; empty: no ALPN, for the Raft port
      */
     public SslContext serverContext(List<String> protocols) {
         return context(new ContextKey(true, List.copyOf(protocols)));
@@ -208,8 +208,10 @@ public final class ListenerTls {
     }
 
     private SslContext build(ContextKey kind, TlsMaterial from) throws ConfigurationException {
-        SslProvider provider = TlsProviders.of(from);
-        if (!provider.equals(loggedProvider)) {
+        // Nodes have few connections to each other, and the JDK accepts whatever key another node has.
+        boolean servesClients = !kind.protocols().isEmpty();
+        SslProvider provider = servesClients ? TlsProviders.of(from) : SslProvider.JDK;
+        if (servesClients && !provider.equals(loggedProvider)) {
             loggedProvider = provider;
             LOG.info(
                     "event=tls-provider listener={} provider={}",
@@ -220,7 +222,7 @@ public final class ListenerTls {
         }
         return kind.server()
                 ? SslContextFactory.server(sources, from, kind.protocols(), provider)
-                : SslContextFactory.client(sources, from, provider);
+                : SslContextFactory.client(sources, from);
     }
 
     /**
@@ -310,12 +312,11 @@ public final class ListenerTls {
             return build(sources, builder.sslProvider(provider), tlsMaterial);
         }
 
-        static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial, SslProvider provider)
-                throws ConfigurationException {
+        static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial) throws ConfigurationException {
             return build(
                     sources,
                     SslContextBuilder.forClient()
-                            .sslProvider(provider)
+                            .sslProvider(SslProvider.JDK)
                             .keyManager(tlsMaterial.key(), chain(tlsMaterial))
                             .endpointIdentificationAlgorithm("HTTPS"),
                     tlsMaterial);

@@ -44,9 +44,7 @@ final class ListenerTlsTest {
                 .filteredOn(name -> !name.equals("SSLv2Hello"))
                 .containsExactly("TLSv1.3");
         assertThat(server.getNeedClientAuth()).isTrue();
-        assertThat(client.getEnabledProtocols())
-                .filteredOn(name -> !name.equals("SSLv2Hello"))
-                .containsExactly("TLSv1.3");
+        assertThat(client.getEnabledProtocols()).containsExactly("TLSv1.3");
         assertThat(client.getSSLParameters().getEndpointIdentificationAlgorithm())
                 .isEqualTo("HTTPS");
     }

@@ -1,6 +1,7 @@
 package dev.coordinator.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.EventLoops;
@@ -19,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +66,7 @@ final class TlsHandshakesTest {
         Channel listener = new ServerBootstrap()
                 .group(handshakes.group(), loops.group())
                 .channelFactory(loops.tcpServerChannels())
-                .handler(handshakes.acceptor(tls.serverContext(List.of()), (connection, handler) -> {
+                .handler(handshakes.acceptor(tls.serverContext(List.of("http/1.1")), (connection, handler) -> {
                     threads.add(Thread.currentThread().getName());
                     return welcomed.add(handler.engine());
                 }))
@@ -128,6 +130,19 @@ final class TlsHandshakesTest {
             assertThat(socket.getInputStream().read()).as("each gets its turn").isEqualTo(22);
         }
         assertThat(welcomed).hasSize(1);
+    }
+
+    @Test
+    void clientsThatCloseAtOnceLeaveNoHandshakeInProgress() throws Exception {
+        for (int i = 0; i < 60; i++) {
+            try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                plain.setSoLinger(true, 0);
+                ((SSLSocket) client.getSocketFactory().createSocket(plain, "localhost", port, false)).startHandshake();
+            }
+        }
+        echo(1);
+
+        await().atMost(Duration.ofSeconds(2)).until(() -> !handshakes.isCrowded());
     }
 
     /** A resumed session presents no certificate, so it must not outlive that of the client by much. */
