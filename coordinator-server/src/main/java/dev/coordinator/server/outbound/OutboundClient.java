@@ -212,7 +212,7 @@ public final class OutboundClient implements AutoCloseable {
             return exchange(connect(proxy), namesWholeUrl);
         }
 
-        /** Each address gets an equal share of the remaining time, so that a silent one leaves time for the others. */
+        /** An address gets half of the remaining time, so that a silent one leaves time for the others. */
         private OutboundConnection connect(Optional<InetSocketAddress> proxy) throws IOException {
             requireTime();
             List<InetAddress> addresses = inOrder(lookup.addressesOf(
@@ -220,8 +220,8 @@ public final class OutboundClient implements AutoCloseable {
             IOException firstFailure = null;
             for (int i = 0; i < addresses.size(); i++) {
                 InetAddress address = addresses.get(i);
-                long shareMillis =
-                        TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()) / (addresses.size() - i);
+                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                long shareMillis = leftMillis / Math.min(2, addresses.size() - i);
                 OutboundConnection connection = use(new OutboundConnection(new Socket(Proxy.NO_PROXY), address));
                 try {
                     connection.connect(
