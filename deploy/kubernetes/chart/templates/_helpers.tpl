@@ -21,7 +21,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "coordinator.dnsPort" -}}
 {{- $listen := get (.Values.settings | default dict) "dns.listen" | toString }}
 {{- with regexFind "[0-9]+$" $listen | default .Values.dnsPort }}
-{{- if or (lt (int .) 1024) (gt (int .) 65535) }}
+{{- if and (not $listen) (or (lt (int .) 1024) (gt (int .) 65535)) }}
 {{- fail (printf "The DNS port must be from 1024 to 65535, not %v." .) }}
 {{- end }}
 {{- int . }}
