@@ -35,7 +35,7 @@ public final class DevNode implements AutoCloseable {
         return start(folder, "dev-node");
     }
 
-    /** @param clusterId differs from that of other nodes in this process */
+    /** Starts a node whose cluster id differs from that of other nodes in this process. */
     public static DevNode start(Path folder, String clusterId) throws IOException {
         List<Integer> ports = FreePorts.draw(4);
         NodeConfiguration configuration = ConfigurationLoader.development(
