@@ -72,7 +72,7 @@ public final class LoneNode implements AutoCloseable {
         return metric("process_resident_memory_bytes") / (1 << 20);
     }
 
-    /** @param series name of a metric, with its labels if it has some */
+    /** Reads a metric by its name, with its labels if it has some. */
     public double metric(String series) throws IOException, InterruptedException {
         String page = client.send(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
