@@ -135,6 +135,7 @@ class Member:
         self._changes = Changes()
         self._process = 0  # that entered the `with` block
         self._worker: Optional[threading.Thread] = None  # that runs the body of the loop
+        self._task: "Optional[asyncio.Future[Any]]" = None  # the work of run()
         self._working_epoch = 0  # whose work has begun last
         self._listeners: List[Callable[[Optional[Primary]], Any]] = []
         self._ended = False  # whether the check-ins have ended
@@ -277,9 +278,11 @@ class Member:
             seen = self._changes.count
             with self._lock:
                 grant = self._machine.grant
-                if grant and not self._works_elsewhere():  # its work has not begun, or has just ended
+                # At the exit, a loop that has stopped may have left the work unfinished, with its threads and processes.
+                abandoned = self._task is not None and not self._task.done() and self._worker is threading.current_thread()
+                if grant and not abandoned and not self._works_elsewhere():  # its work has not begun, or has just ended
                     self._stopped(grant)
-                elif grant and self._clock() >= gives_up:
+                elif grant and (abandoned or self._clock() >= gives_up):
                     self._log.warning("%s: the work has not stopped; its lease will expire", self._name)
                     return
                 if self._ended:
@@ -342,7 +345,7 @@ class Member:
                         return
                     await asyncio.sleep(_POLL)
                     continue
-                task = asyncio.ensure_future(_call(work, lease.epoch))
+                task = self._task = asyncio.ensure_future(_call(work, lease.epoch))
                 try:
                     while not task.done() and not lease.must_stop():
                         await asyncio.wait({task}, timeout=_POLL)

@@ -149,6 +149,22 @@ class StandaloneTest(LoggedTest):
         output = subprocess.check_output([sys.executable, "-c", program, node.url], cwd=folder, timeout=PATIENCE)
         self.assertEqual((output, node.left), (b"True\n", True))
 
+    def test_lease_of_a_coroutine_that_the_exit_abandons_is_not_released(self) -> None:
+        node = Node()
+        self.addCleanup(node.stop)
+        program = """if True:
+            import asyncio, atexit, os, sys, coordinator
+            atexit.register(os._exit, 0)  # after the member's handler
+            loop = asyncio.new_event_loop()
+            async def work(epoch):
+                loop.stop()
+                await asyncio.sleep(60)
+            task = loop.create_task(coordinator.Member("billing", "a", sys.argv[1]).run(work))
+            loop.run_forever()"""
+        folder = Path(__file__).resolve().parents[1]
+        subprocess.check_output([sys.executable, "-c", program, node.url], cwd=folder, timeout=PATIENCE)
+        self.assertFalse(node.left)
+
 
 @unittest.skipUnless(URL, "needs a node")
 class ClusterTest(LoggedTest):
