@@ -38,8 +38,7 @@ final class CycleException extends RuntimeException {
         String reason = reason(failure);
         String title = Objects.requireNonNullElse(failure.getStatus().getDescription(), "the cluster can't be reached");
         return switch (failure.getStatus().getCode()) {
-            case UNAVAILABLE, CANCELLED ->
-                new CycleException("503.not-ready", title, !reason.equals("NO_COORDINATOR"), failure);
+            case UNAVAILABLE, CANCELLED -> new CycleException("503.not-ready", title, true, failure);
             case DEADLINE_EXCEEDED ->
                 new CycleException("504.not-available", "the cluster has not responded in time", true, failure);
             case UNAUTHENTICATED ->
@@ -48,7 +47,7 @@ final class CycleException extends RuntimeException {
             case FAILED_PRECONDITION -> permanent("403.not-allowed", failure);
             case NOT_FOUND -> permanent("404.container", failure);
             case INVALID_ARGUMENT -> permanent("422.invalid-argument", failure);
-            case RESOURCE_EXHAUSTED -> permanent("429.rate-limiting", failure);
+            case RESOURCE_EXHAUSTED -> new CycleException("429.rate-limiting", title, true, failure);
             case UNIMPLEMENTED ->
                 new CycleException(
                         "503.not-enabled",

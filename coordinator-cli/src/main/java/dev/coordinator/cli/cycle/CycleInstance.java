@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -83,6 +84,9 @@ final class CycleInstance {
     /** The latest response of the cluster, and when its next check-in is due. */
     private CheckInResponse latest = CheckInResponse.getDefaultInstance();
 
+    /** Since when this run is replaced and the pool has no primary. */
+    private long neededSince;
+
     private long nextCheckInAt;
     private long retryAt;
     private boolean isReportedSilent;
@@ -100,6 +104,9 @@ final class CycleInstance {
 
     /** Changes without the lock, which the next request may hold already. */
     private final AtomicInteger unreadNamings = new AtomicInteger();
+
+    /** A response that names the program stays readable after the agent has closed its connection. */
+    private final AtomicLong readableUntil = new AtomicLong(Long.MIN_VALUE);
 
     /** From when the program has certainly stopped, by a response that it has read. */
     private long stoppedAt = NEVER;
@@ -168,7 +175,8 @@ final class CycleInstance {
             return cluster.instances(report.token(), identity.pool()).stream()
                     .noneMatch(other -> other.getInstanceId().equals(identity.instanceId()) && other.getLive());
         } catch (CycleException unknown) {
-            return false;
+            // Without the permission to read, it returns when a live twin would have become primary.
+            return unknown.isDenial() && clock.millis() - neededSince > ASSUMED_TTL_MILLIS;
         }
     }
 
@@ -181,12 +189,18 @@ final class CycleInstance {
         stoppedAt = NEVER;
         namings++;
         unreadNamings.incrementAndGet();
-        return new RoleNotice(Optional.of(identity.instanceId()), wasRead -> unreadNamings.decrementAndGet());
+        long validUntil = namedAt + namedValidMillis;
+        return new RoleNotice(Optional.of(identity.instanceId()), wasRead -> {
+            if (!wasRead.getAsBoolean()) {
+                readableUntil.accumulateAndGet(validUntil, Math::max);
+            }
+            unreadNamings.decrementAndGet();
+        });
     }
 
     /** The response proves a stop only if no response that names the program can be read after it. */
     private RoleNotice deny(boolean isPrompt) {
-        boolean canProveStop = isPrompt && unreadNamings.get() == 0;
+        boolean canProveStop = isPrompt && unreadNamings.get() == 0 && clock.millis() >= readableUntil.get();
         long namingsBefore = namings;
         Optional<String> other = Optional.of(latest.getPrimary().getInstanceId())
                 .filter(id -> !id.isEmpty() && !id.equals(identity.instanceId()));
@@ -245,6 +259,9 @@ final class CycleInstance {
             report("another run has replaced this one. Give each instance an id of its own");
         }
         latest = response;
+        if (response.getRole() != Role.ROLE_SUPERSEDED || !response.getPrimary().getInstanceId().isEmpty()) {
+            neededSince = clock.millis();
+        }
         nonce = response.getNonce();
         nextCheckInAt = clock.millis() + response.getNextCheckInMs();
         if (response.getRole() != Role.ROLE_PRIMARY || response.getEpoch() != namedEpoch) {

@@ -7,6 +7,7 @@ import dev.coordinator.cli.cycle.CycleInstance.RoleNotice;
 import dev.coordinator.cli.cycle.SimulatedCycleCluster.Fault;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +171,42 @@ final class CycleInstanceTest {
         a.read(naming);
 
         runWhile(TTL * 8 / 10, a::isWorking);
+    }
+
+    @Test
+    void responseThatNamesTheProgramMayBeReadAfterTheAgentHasGivenUpOnIt() {
+        start();
+        a.nextAt = Long.MAX_VALUE;
+        a.request().onEnd().accept(() -> false);
+        cluster.operate(switchoverTo(b));
+
+        a.read(a.request());
+        a.worksUntil = cluster.millis() + TTL * 8 / 10;
+
+        runWhile(TTL * 7 / 10, a::isWorking);
+    }
+
+    @Test
+    void replacedAgentThatMayNotReadReturnsWhenThePoolHasNoPrimary() {
+        cluster.mayRead = false;
+        start();
+        b.kill();
+        c.kill();
+        Program twin = new Program("a");
+        twin.start(0);
+        runUntil(3 * TTL, twin::isWorking);
+        runWhile(5 * TTL, twin::isWorking);
+
+        twin.kill();
+
+        runUntil(6 * TTL, a::isWorking);
+    }
+
+    @Test
+    void failuresThatPassAreRetried() {
+        assertThat(Stream.of(Status.UNAVAILABLE, Status.RESOURCE_EXHAUSTED, Status.DEADLINE_EXCEEDED))
+                .allMatch(
+                        status -> CycleException.of(status.asRuntimeException()).isTransient());
     }
 
     @Test
