@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class ProgressMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressMonitor.class);
-    private static final Duration REPORT_VALID = Duration.ofSeconds(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Checks are counted instead of time, because a node that mostly collects garbage reads responses late. */
+    private static final int CHECKS_OF_VALIDITY = 15;
 
     /** A peer has the log if it has what this node had applied this many checks ago. */
     private static final int CHECKS_OF_LAG = 10;
@@ -59,6 +62,7 @@ final class ProgressMonitor {
     private volatile NodeInfo.NodeProgress progress;
     private volatile Duration electionDelay = Duration.ZERO;
     private long lastCheckNanos;
+    private long checkCount;
     private long probeRound;
     private Future<?> transfer = CompletableFuture.completedFuture(null);
 
@@ -80,7 +84,7 @@ final class ProgressMonitor {
         void halt(String why);
     }
 
-    private record PeerReport(NodeInfo info, long askedNanos) {}
+    private record PeerReport(NodeInfo info, long askedAtCheck) {}
 
     /** @param sources by cause, the number of the work in progress, see {@link WorkMarker} */
     ProgressMonitor(Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources) {
@@ -128,11 +132,12 @@ final class ProgressMonitor {
         long now = System.nanoTime();
         long elapsed = now - lastCheckNanos;
         lastCheckNanos = now;
+        long check = ++checkCount;
         long collecting = memory.sample(elapsed);
         List<ClusterMember> voters = subject.otherVoters();
         Optional<StallCause> before = rule.stalledBy();
         ProgressVerdict verdict = rule.check(new ProgressSample(
-                elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), currentPeers(voters, now)));
+                elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), currentPeers(voters)));
         progress = rule.progress();
         electionDelay = rule.electionDelay();
         if (before.isPresent() != rule.stalledBy().isPresent()) {
@@ -141,7 +146,7 @@ final class ProgressMonitor {
         carryOut(verdict);
         if (rule.needsPeers()) {
             voters.forEach(voter ->
-                    subject.poll(voter, REPORT_VALID, info -> reports.put(voter.id(), new PeerReport(info, now))));
+                    subject.poll(voter, POLL_TIMEOUT, info -> reports.put(voter.id(), new PeerReport(info, check))));
         }
     }
 
@@ -173,10 +178,10 @@ final class ProgressMonitor {
     }
 
     /** The voters that have reported lately and have the log. */
-    private List<NodeInfo> currentPeers(List<ClusterMember> voters, long now) {
+    private List<NodeInfo> currentPeers(List<ClusterMember> voters) {
         appliedLately.add(subject.appliedIndex());
         long needed = appliedLately.size() > CHECKS_OF_LAG ? appliedLately.removeFirst() : appliedLately.getFirst();
-        reports.values().removeIf(report -> now - report.askedNanos() > 2 * REPORT_VALID.toNanos());
+        reports.values().removeIf(report -> checkCount - report.askedAtCheck() > CHECKS_OF_VALIDITY);
         return voters.stream()
                 .flatMap(voter -> Optional.ofNullable(reports.get(voter.id()))
                         .map(PeerReport::info)
