@@ -103,7 +103,8 @@ final class RocksDbFileVerifier {
         Map<Path, Long> torn = new TreeMap<>();
         for (int i = 0; i < read.size(); i++) {
             Path file = read.get(i);
-            boolean hasLastWrite = !isWriteAhead(file) || !hasWriteAheadData(read.subList(i + 1, read.size()));
+            // The manifest is never cut: its last record may be old, and name a file with entries.
+            boolean hasLastWrite = isWriteAhead(file) && !hasWriteAheadData(read.subList(i + 1, read.size()));
             long valid = verifyFile(file, hasLastWrite);
             if (hasLastWrite && valid < Files.size(file)) {
                 torn.put(file, valid);
