@@ -30,6 +30,7 @@ final class SnapshotSendCheck {
     private long verifiedIndex;
     private long verifiedAtNanos;
     private long damagedIndex;
+    private long damagedAtNanos;
     private long replaceAtNanos = System.nanoTime();
 
     SnapshotSendCheck(Path snapshots, ReplicatedStateMachine stateMachine, Runnable takeSnapshot, LogMetrics meter) {
@@ -42,7 +43,9 @@ final class SnapshotSendCheck {
     /** Whether the snapshot that ends with this entry may be sent. */
     boolean maySend(long index) {
         boolean wasVerified = index == verifiedIndex && System.nanoTime() - verifiedAtNanos < VERIFIED_NANOS;
-        if (index != damagedIndex && (wasVerified || verify(index))) {
+        // The error may have been transient.
+        boolean wasDamaged = index == damagedIndex && System.nanoTime() - damagedAtNanos < VERIFIED_NANOS;
+        if (!wasDamaged && (wasVerified || verify(index))) {
             return true;
         }
         if (System.nanoTime() - replaceAtNanos >= 0) {
@@ -63,6 +66,7 @@ final class SnapshotSendCheck {
             return true;
         } catch (IOException damaged) {
             damagedIndex = index;
+            damagedAtNanos = System.nanoTime();
             if (Files.exists(snapshot)) { // Otherwise a newer one may have replaced it.
                 meter.snapshotDamaged();
                 LOG.error("event=snapshot-damaged snapshot={} why=\"{}\"", snapshot, damaged.toString());
