@@ -159,9 +159,16 @@ public final class ProgressRule {
      * past. A node that is short of memory still works, and its successor may soon be short too.
      */
     private boolean hangs() {
-        return meters.entrySet().stream()
-                .anyMatch(meter ->
-                        meter.getKey() != StallCause.MEMORY && meter.getValue().waitNanos() >= limitNanos * 5 / 4);
+        return meters.entrySet().stream().anyMatch(meter -> meter.getValue().waitNanos() >= hangNanos(meter.getKey()));
+    }
+
+    /** The followers commit through a pause of the leader's disk. When they no longer do, the commit hangs. */
+    private long hangNanos(StallCause cause) {
+        return switch (cause) {
+            case MEMORY -> Long.MAX_VALUE;
+            case DISK -> limitNanos * 5;
+            case APPLY, THREADS, COMMIT -> limitNanos * 5 / 4;
+        };
     }
 
     /** Nodes of older releases don't report their progress, and don't count. */

@@ -113,7 +113,7 @@ final class ProgressRuleTest {
         for (int i = 0; i < 10; i++) {
             assertThat(hold(StallCause.DISK, 20, true, 2, recovered)).containsOnly(new ProgressVerdict.Carry());
         }
-        assertThat(hold(StallCause.DISK, 26, true, 2, recovered)).last().isInstanceOf(ProgressVerdict.HandOver.class);
+        assertThat(hold(StallCause.DISK, 101, true, 2, recovered)).last().isInstanceOf(ProgressVerdict.HandOver.class);
     }
 
     @Test
@@ -147,7 +147,7 @@ final class ProgressRuleTest {
 
     /** Whatever the hiccups of the past, as long as the others work at present. */
     @Test
-    void hungLeaderIsReplacedWithinThreeSecondsByAHealthyNode() {
+    void leaderWithAHungDiskIsReplacedByAHealthyNode() {
         for (int seed = 0; seed < 300; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(random.nextBoolean() ? 3 : 5);
@@ -155,7 +155,7 @@ final class ProgressRuleTest {
             cluster.run(100, node -> 1);
             int sick = cluster.leader;
 
-            cluster.run(30, node -> node == sick ? Integer.MAX_VALUE : 1);
+            cluster.run(105, node -> node == sick ? Integer.MAX_VALUE : 1);
             assertThat(cluster.leader).as("seed %d", seed).isNotEqualTo(sick);
             int moves = cluster.moves;
             cluster.run(600, node -> 1);
@@ -181,14 +181,14 @@ final class ProgressRuleTest {
         }
     }
 
-    /** Each disk has its own hiccups of up to 2 s, every few seconds. */
+    /** Each disk has its own hiccups of up to 4 s, every few seconds. */
     @Test
     void unsteadyDisksDoNotSendLeadershipRoundInCircles() {
         for (int seed = 0; seed < 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(3);
 
-            cluster.run(6_000, node -> random.nextInt(20) == 0 ? 7 + random.nextInt(14) : 1);
+            cluster.run(6_000, node -> random.nextInt(20) == 0 ? 7 + random.nextInt(34) : 1);
 
             assertThat(cluster.moves).as("seed %d", seed).isLessThanOrEqualTo(1);
         }
@@ -202,7 +202,7 @@ final class ProgressRuleTest {
             Cluster cluster = new Cluster(1 + random.nextInt(5));
             cluster.handOverSucceeds = false;
 
-            cluster.run(3_000, node -> random.nextInt(200) == 0 ? 1 + random.nextInt(100) : 1);
+            cluster.run(3_000, node -> random.nextInt(200) == 0 ? 1 + random.nextInt(200) : 1);
 
             assertThat(2 * cluster.halted.size()).as("seed %d", seed).isLessThan(cluster.rules.size());
             halts += cluster.halted.size();
