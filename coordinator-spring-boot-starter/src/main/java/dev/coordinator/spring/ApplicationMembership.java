@@ -12,20 +12,23 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Membership of this application in its pool. It joins when the application has started and leaves before anything
+ * Membership of this application in a pool. It joins when the application has started and leaves before anything
  * stops, and starts and stops whatever runs on the primary only.
  */
-final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
+final class ApplicationMembership implements SmartLifecycle, DisposableBean, PrimaryListener {
 
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
 
@@ -35,6 +38,7 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
     private final ObjectProvider<PrimaryLifecycle> beans;
     private final ApplicationEventPublisher events;
     private final PrimaryRuns runs = new PrimaryRuns(this::holds);
+    private volatile Electability electability = new Electability(Optional::empty);
 
     /** Beans whose start has returned, the last one first. */
     private final Deque<PrimaryLifecycle> started = new ConcurrentLinkedDeque<>();
@@ -42,6 +46,7 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
     private volatile boolean stopping;
     private volatile Optional<Epoch> latest = Optional.empty();
     private volatile Optional<Thread> starting = Optional.empty();
+    private volatile Optional<Thread> keepAlive = Optional.empty();
     private Optional<Membership> joined = Optional.empty();
 
     /**
@@ -59,6 +64,23 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
         this.stopTimeout = stopTimeout;
         this.beans = beans;
         this.events = events;
+    }
+
+    /** Returns a membership of the same instance in another pool. It runs methods only: no beans, and no events. */
+    ApplicationMembership inPool(String name) {
+        return new ApplicationMembership(
+                () -> {
+                    Member self = member.get();
+                    return new Member(name, self.instanceId(), self.address(), self.priority(), self.labels());
+                },
+                pool,
+                stopTimeout,
+                new StaticListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
+                event -> {});
+    }
+
+    Electability electability() {
+        return electability;
     }
 
     PrimaryRuns runs() {
@@ -80,7 +102,11 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
         Membership membership;
         synchronized (this) { // Callbacks wait until the membership is known.
             membership = pool.apply(member.get(), this);
+            electability = new Electability(() -> Optional.of(membership));
             joined = Optional.of(membership);
+        }
+        if (beans.stream().findAny().isPresent()) {
+            keepProcessAlive();
         }
         if (membership instanceof LocalMembership local) {
             local.grant();
@@ -88,6 +114,26 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
             Member self = membership.member();
             LOG.info("joining the pool " + self.pool() + " as " + self.instanceId());
         }
+    }
+
+    /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
+    private void keepProcessAlive() {
+        Thread thread = new Thread(
+                () -> {
+                    while (!Thread.interrupted()) {
+                        LockSupport.park();
+                    }
+                },
+                "coordinator-keep-alive");
+        thread.setDaemon(false);
+        thread.start();
+        keepAlive = Optional.of(thread);
+    }
+
+    /** Spring may destroy the beans of a failed start without stopping them. */
+    @Override
+    public void destroy() {
+        keepAlive.ifPresent(Thread::interrupt);
     }
 
     @Override
@@ -100,6 +146,7 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
         synchronized (this) {
             joined = Optional.empty();
         }
+        keepAlive.ifPresent(Thread::interrupt);
     }
 
     @Override
@@ -160,6 +207,7 @@ final class ApplicationMembership implements SmartLifecycle, PrimaryListener {
         }
         if (runs.admit(epoch, this::mayStart)) {
             events.publishEvent(new LeaseGrantedEvent(epoch));
+            runs.takeDeferred().forEach(Runnable::run);
         }
     }
 

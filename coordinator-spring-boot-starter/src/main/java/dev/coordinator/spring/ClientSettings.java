@@ -63,9 +63,14 @@ final class ClientSettings {
                 files.certificate().isEmpty() ? tls : tls.showing(Path.of(files.certificate()), Path.of(files.key())));
     }
 
+    /** Returns the name of the application's pool; empty if none is set. */
+    static String pool(CoordinatorProperties properties, Environment environment) {
+        return text(properties.pool()).orElseGet(() -> environment.getProperty("spring.application.name", ""));
+    }
+
     /** @param environment contains the port of the web server after it has started */
     static Member member(CoordinatorProperties properties, Environment environment) {
-        String pool = text(properties.pool()).orElseGet(() -> environment.getProperty("spring.application.name", ""));
+        String pool = pool(properties, environment);
         if (pool.isEmpty()) {
             throw new SettingException(
                     "The pool has no name, because neither coordinator.pool nor spring.application.name is set.",

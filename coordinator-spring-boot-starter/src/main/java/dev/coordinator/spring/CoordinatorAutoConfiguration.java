@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Membership;
+import java.util.Optional;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -47,20 +48,38 @@ public class CoordinatorAutoConfiguration {
     /** The application joins only after it has started, so calls are passed on to the membership that exists then. */
     @Bean(destroyMethod = "")
     Membership coordinatorMembership(ApplicationMembership application) {
-        return ProxyFactory.getProxy(Membership.class, (MethodInterceptor) call ->
-                AopUtils.invokeJoinpointUsingReflection(
-                        application
-                                .joined()
-                                .orElseThrow(() -> new IllegalStateException("the application joins its pool when it"
-                                        + " has started; use the membership after that, such as in an"
-                                        + " ApplicationRunner")),
-                        call.getMethod(),
-                        call.getArguments()));
+        return ProxyFactory.getProxy(Membership.class, (MethodInterceptor) call -> {
+            Membership joined = application
+                    .joined()
+                    .orElseThrow(() -> new IllegalStateException("the application joins its pool when it has started;"
+                            + " use the membership after that, such as in an ApplicationRunner"));
+            switch (call.getMethod().getName()) {
+                case "unelectable" -> application.electability().declare(Optional.of((String) call.getArguments()[0]));
+                case "electable" -> application.electability().declare(Optional.empty());
+                default -> {
+                    return AopUtils.invokeJoinpointUsingReflection(joined, call.getMethod(), call.getArguments());
+                }
+            }
+            return null;
+        });
     }
 
     @Bean
-    CurrentEpoch currentEpoch(ApplicationMembership application) {
-        return application.runs();
+    JobPools coordinatorJobPools(
+            ApplicationMembership application,
+            CoordinatorProperties properties,
+            ObjectProvider<PrimaryOnlyPostProcessor> methods,
+            Environment environment) {
+        return new JobPools(
+                application,
+                ClientSettings.pool(properties, environment),
+                () -> methods.getObject().namedPools(),
+                environment);
+    }
+
+    @Bean
+    CurrentEpoch currentEpoch(JobPools pools) {
+        return pools::currentEpoch;
     }
 
     @Bean
@@ -69,8 +88,7 @@ public class CoordinatorAutoConfiguration {
     }
 
     @Bean
-    static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(ObjectProvider<ApplicationMembership> application) {
-        return new PrimaryOnlyPostProcessor(
-                call -> application.getObject().runs().invoke(call));
+    static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(ObjectProvider<JobPools> pools, Environment environment) {
+        return new PrimaryOnlyPostProcessor(call -> pools.getObject().invoke(call), environment);
     }
 }

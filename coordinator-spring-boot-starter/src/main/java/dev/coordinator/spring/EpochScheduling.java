@@ -1,27 +1,27 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
-import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
-import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
-import org.springframework.scheduling.support.ScheduledMethodRunnable;
-import org.springframework.scheduling.support.ScheduledTaskObservationContext;
-import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Lets {@code @Scheduled} methods with {@link PrimaryOnly} have their epoch as parameter, which Spring rejects.
+ * Lets {@code @Scheduled} methods with {@link PrimaryOnly} have their epoch as parameter, which Spring rejects, and
+ * make up for skipped runs.
  *
  * <p>It replaces Spring's processor of {@code @Scheduled}, unless another library has replaced that already.
  */
@@ -41,10 +41,15 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
     }
 
-    /** Spring's processor, which also accepts a parameter for the epoch. */
+    /** Spring's processor, which schedules each {@link PrimaryOnly} method as a {@link ScheduledJob}. */
     static final class Processor extends ScheduledAnnotationBeanPostProcessor {
 
         private final ScheduledTaskRegistrar registrar;
+        /** Spring doesn't pass the annotation on to {@link #createRunnable}, and a method can have several. */
+        @SuppressWarnings("ThreadLocalUsage")
+        private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
+
+        private Optional<BeanFactory> factory = Optional.empty();
 
         Processor() {
             this(new ScheduledTaskRegistrar());
@@ -56,36 +61,47 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
 
         @Override
+        public void setBeanFactory(BeanFactory beans) {
+            super.setBeanFactory(beans);
+            factory = Optional.of(beans);
+        }
+
+        @Override
+        protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+            isPeriodic.set(scheduled.fixedDelay() >= 0
+                    || scheduled.fixedRate() >= 0
+                    || !scheduled.fixedDelayString().isEmpty()
+                    || !scheduled.fixedRateString().isEmpty());
+            try {
+                super.processScheduled(scheduled, method, bean);
+            } finally {
+                isPeriodic.remove();
+            }
+        }
+
+        @Override
         protected Runnable createRunnable(Object bean, Method method, @Nullable String qualifier) {
-            if (!takesEpoch(method)) {
+            if (!isJob(method)) {
                 return super.createRunnable(bean, method, qualifier);
             }
-            Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+            BeanFactory beans = factory.orElseThrow();
+            Object wrapper = beans.getBean(PrimaryOnlyPostProcessor.class)
+                    .earlyWrapperOf(bean)
+                    .orElse(bean);
+            Method invocable = AopUtils.selectInvocableMethod(method, wrapper.getClass());
             ReflectionUtils.makeAccessible(invocable);
-            return new ScheduledMethodRunnable(bean, invocable, qualifier, this::observations) {
-                @Override
-                public void run() {
-                    ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-                            .observation(
-                                    null,
-                                    new DefaultScheduledTaskObservationConvention(),
-                                    () -> new ScheduledTaskObservationContext(bean, invocable),
-                                    observations())
-                            // The wrapper of the bean replaces null by the epoch.
-                            .observe(() -> {
-                                ReflectionUtils.invokeMethod(invocable, bean, (Object) null);
-                            });
-                }
-            };
+            return new ScheduledJob(
+                    wrapper,
+                    invocable,
+                    qualifier,
+                    registrar,
+                    SingletonSupplier.of(() -> beans.getBean(JobPools.class).runsOf(method))::obtain,
+                    isPeriodic.get());
         }
 
-        private ObservationRegistry observations() {
-            return Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP);
-        }
-
-        private static boolean takesEpoch(Method method) {
-            return method.getParameterCount() == 1
-                    && method.getParameterTypes()[0] == Epoch.class
+        private static boolean isJob(Method method) {
+            List<Class<?>> parameters = List.of(method.getParameterTypes());
+            return (parameters.isEmpty() || parameters.equals(List.of(Epoch.class)))
                     && AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class);
         }
     }

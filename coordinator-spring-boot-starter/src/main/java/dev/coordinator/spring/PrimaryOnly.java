@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
  * <p>A parameter of type {@link Epoch} receives the epoch if the caller passes null, as Spring's scheduler does. Other
  * beans can read it from {@link CurrentEpoch}.
  *
- * <p>On a standby, a {@code void} method does nothing, and any other method throws {@link NotPrimaryException}.
+ * <p>On a standby, a {@code void} method does nothing, and any other method throws {@link NotPrimaryException}. A
+ * method of a controller responds with 503.
  *
  * <p>The lease is released only after the method has returned. If the lease is handed over, the method may finish
  * within {@code coordinator.stop-timeout}. After that, or as soon as the lease has ended, its thread is interrupted.
@@ -32,4 +33,20 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
-public @interface PrimaryOnly {}
+public @interface PrimaryOnly {
+
+    /**
+     * Pool whose primary runs the method. Default: the pool of the application. Each pool has its own primary and
+     * epochs. May contain placeholders, as in {@code "${spring.application.name}/reports"}.
+     */
+    String pool() default "";
+
+    /**
+     * Longest time that a run may need, such as {@code "10m"}; from 1 ms to 365 days. Default: no limit. May contain
+     * placeholders.
+     *
+     * <p>After this time the thread is interrupted, and the instance is unelectable in the pool until the method has
+     * ended. The lease isn't renewed meanwhile, and is released only after the method has ended.
+     */
+    String maxDuration() default "";
+}

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.MethodMatcher;
 import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
@@ -23,15 +26,17 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
@@ -41,16 +46,29 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     private static final String ASYNC = "org.springframework.scheduling.annotation.Async";
     /** Spring calls these methods before it has wrapped the bean, or without the wrapper. */
-    private static final List<String> CALLED_UNWRAPPED =
-            List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
+    private static final List<String> CALLED_UNWRAPPED = List.of(
+            "jakarta.annotation.PostConstruct",
+            "jakarta.annotation.PreDestroy",
+            "javax.annotation.PostConstruct",
+            "javax.annotation.PreDestroy");
     /** Part of the annotations of all listeners for messages, such as {@code @KafkaListener}. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
+    /** Kotlin adds a parameter of this type to each {@code suspend} function. */
+    private static final String CONTINUATION = "kotlin.coroutines.Continuation";
+
     private final Advisor primaryOnly;
+    private final Environment environment;
+    private final Set<String> namedPools = ConcurrentHashMap.newKeySet();
+    /** Wrappers that other beans of a circle have received before the bean was complete. */
+    private final List<Object> earlyWrappers = new CopyOnWriteArrayList<>();
+
+    private Optional<ConfigurableListableBeanFactory> beans = Optional.empty();
     private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
     private Runnable checkAll = () -> {};
 
-    PrimaryOnlyPostProcessor(MethodInterceptor interceptor) {
+    PrimaryOnlyPostProcessor(MethodInterceptor interceptor, Environment environment) {
+        this.environment = environment;
         primaryOnly =
                 new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, PrimaryOnly.class, true), interceptor);
         this.advisor = primaryOnly;
@@ -64,6 +82,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     /** Objects that exist before any bean is created, such as mocks in tests, are used as they are. */
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+        beans = Optional.of(factory);
         Set<String> given = Set.of(factory.getSingletonNames());
         checkAll = () -> Stream.of(factory.getBeanDefinitionNames())
                 .filter(name -> !given.contains(name) && !wrapped.contains(name))
@@ -84,8 +103,98 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         }
     }
 
+    /** Returns the pools that methods name, also those of beans that don't exist yet. */
+    Set<String> namedPools() {
+        beans.ifPresent(factory -> Stream.of(factory.getBeanDefinitionNames())
+                .filter(name -> !factory.containsSingleton(name)
+                        && !factory.getBeanDefinition(name).isAbstract())
+                .flatMap(name -> Stream.ofNullable(factory.getType(name, false)))
+                .filter(super::isEligible)
+                .forEach(type -> forEachPrimaryOnly(type, this::readSettings)));
+        return Set.copyOf(namedPools);
+    }
+
+    private void readSettings(Method method) {
+        try {
+            MethodSettings.of(method, environment).pool().ifPresent(namedPools::add);
+        } catch (IllegalArgumentException e) {
+            throw unusable(method, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Ahead of time, Spring passes the class of an existing proxy. That proxy will receive our advisor too. */
+    @Override
+    public Class<?> determineBeanType(Class<?> type, String name) {
+        return SpringProxy.class.isAssignableFrom(type) ? type : super.determineBeanType(type, name);
+    }
+
+    /** Rejects init methods before they run. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        if (isEligible(type)) {
+            Optional<AbstractBeanDefinition> definition = beans.filter(factory -> factory.containsBeanDefinition(name))
+                    .map(factory -> (AbstractBeanDefinition) factory.getMergedBeanDefinition(name));
+            forEachPrimaryOnly(type, method -> {
+                if (BeanCallbacks.includes(method, type, definition)) {
+                    throw unusable(
+                            method,
+                            "it is an init or destroy method, which Spring calls on every instance. Use a"
+                                    + " PrimaryLifecycle");
+                }
+            });
+        }
+        return bean;
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        Object result = wrap(bean, name);
+        if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
+            forEachPrimaryOnly(AopUtils.getTargetClass(bean), this::checkIsGuardedInCircle);
+            earlyWrappers.add(result);
+        }
+        return result;
+    }
+
+    /** Other post-processors receive a bean of a circle without its wrapper, and some keep it to call it later. */
+    private void checkIsGuardedInCircle(Method method) {
+        boolean isListener = method.getName().equals("onApplicationEvent")
+                && ApplicationListener.class.isAssignableFrom(method.getDeclaringClass());
+        boolean hasOtherScheduling = !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                        .isEmpty()
+                && beans.orElseThrow().getBeanNamesForType(EpochScheduling.Processor.class, false, false).length == 0;
+        if (isListener || hasOtherScheduling) {
+            throw unusable(
+                    method,
+                    "Spring would call it on standbys too, because its bean is part of a circular reference. Break"
+                            + " the circle, for example with @Lazy");
+        }
+    }
+
+    Optional<Object> earlyWrapperOf(Object bean) {
+        return earlyWrappers.stream()
+                .filter(wrapper -> isSame(target(wrapper), target(bean)))
+                .findFirst();
+    }
+
+    private static Object target(Object bean) {
+        Object inner = AopProxyUtils.getSingletonTarget(bean);
+        return inner == null ? bean : target(inner);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isSame(Object one, Object other) {
+        return one == other;
+    }
+
+    /** Spring itself replaces a bean of a circle by its early wrapper, but only if it gets the bare bean back. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        return !AopUtils.isAopProxy(bean) && earlyWrapperOf(bean).isPresent() ? bean : wrap(bean, name);
+    }
+
+    private Object wrap(Object bean, String name) {
         Object result = super.postProcessAfterInitialization(bean, name);
         if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
             checkAsyncIsOutside(advised, AopUtils.getTargetClass(bean));
@@ -120,6 +229,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                     method -> problem(method, targetClass).ifPresent(problem -> {
                         throw unusable(method, problem);
                     }));
+            forEachPrimaryOnly(targetClass, this::readSettings);
         }
         return eligible;
     }
@@ -134,6 +244,11 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     }
 
     private static Optional<String> problem(Method method, Class<?> targetClass) {
+        if (Stream.of(method.getParameterTypes())
+                .anyMatch(type -> type.getName().equals(CONTINUATION))) {
+            return Optional.of("a suspend function returns before its work has ended, so the lease could be released"
+                    + " too early. Use runBlocking in a plain function");
+        }
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
             return Optional.of("Spring can't intercept private, static and final methods");
         }
@@ -161,7 +276,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("it returns before its work has ended, so the lease could be released too early."
                     + " Wait for the result in the method");
         }
-        return Optional.empty();
+        return WebRequests.problem(method);
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */
@@ -183,7 +298,6 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         Class<?> type = method.getReturnType();
         boolean isFuture = Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
         return (isFuture && !AnnotatedElementUtils.isAnnotated(method, ASYNC))
-                || (!isFuture && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null)
-                || KotlinDetector.isSuspendingFunction(method);
+                || (!isFuture && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
     }
 }

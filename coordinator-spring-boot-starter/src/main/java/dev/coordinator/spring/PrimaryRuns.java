@@ -4,6 +4,7 @@ import dev.coordinator.client.Epoch;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,14 +14,13 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Runs of {@link PrimaryOnly} methods: starts them on the primary only, and ends them when it has to stop. */
-final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
+final class PrimaryRuns implements CurrentEpoch {
 
     private static final Log LOG = LogFactory.getLog(PrimaryRuns.class);
 
@@ -33,6 +33,7 @@ final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
     private final ThreadLocal<@Nullable Epoch> current = new ThreadLocal<>();
 
     private final Set<Run> running = new HashSet<>();
+    private final Set<Runnable> deferred = new LinkedHashSet<>();
     private Optional<Epoch> admitted = Optional.empty();
     private Optional<Thread> closing = Optional.empty();
 
@@ -63,19 +64,30 @@ final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
         return epoch;
     }
 
-    @Override
-    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    boolean isInRun() {
+        return current.get() != null;
+    }
+
+    /**
+     * Runs the method if this instance is primary.
+     *
+     * @param mustRun whether a standby throws even for a {@code void} method
+     * @param onStart called before the method, unless that is skipped
+     */
+    @Nullable
+    Object invoke(MethodInvocation call, boolean mustRun, Runnable onStart) throws Throwable {
         Epoch outer = current.get();
         if (outer != null) {
-            return proceedWithin(outer, call);
+            return proceedWithin(outer, call, onStart);
         }
         Optional<Run> run = begin(call.getMethod());
         if (run.isEmpty()) {
-            return skip(call.getMethod());
+            return skip(call.getMethod(), mustRun);
         }
         current.set(run.get().epoch);
         try {
             passEpoch(run.get().epoch, call);
+            onStart.run();
             Object result = call.proceed();
             if (result instanceof Future<?> future) {
                 awaitAsync(future);
@@ -122,6 +134,21 @@ final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
     synchronized boolean admit(Epoch epoch, Predicate<Epoch> mayStart) {
         admitted = Optional.of(epoch).filter(mayStart);
         return admitted.isPresent();
+    }
+
+    /** Returns whether a run would be skipped. If so, keeps the action for {@link #takeDeferred}. */
+    synchronized boolean deferOnStandby(Runnable onPrimary) {
+        boolean isStandby = admitted.filter(isHeld).isEmpty();
+        if (isStandby) {
+            deferred.add(onPrimary);
+        }
+        return isStandby;
+    }
+
+    synchronized List<Runnable> takeDeferred() {
+        List<Runnable> actions = List.copyOf(deferred);
+        deferred.clear();
+        return actions;
     }
 
     /** Leaves the pool. A method can close the application, and then nothing must wait for that method. */
@@ -176,12 +203,13 @@ final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
     }
 
     /** A call from within a run is part of it: to skip it silently would leave the work half done. */
-    private @Nullable Object proceedWithin(Epoch outer, MethodInvocation call) throws Throwable {
+    private @Nullable Object proceedWithin(Epoch outer, MethodInvocation call, Runnable onStart) throws Throwable {
         if (!isHeld.test(outer)) {
             throw new NotPrimaryException(
                     name(call.getMethod()) + " was not run: the lease of epoch " + outer + " has ended");
         }
         passEpoch(outer, call);
+        onStart.run();
         return call.proceed();
     }
 
@@ -195,15 +223,15 @@ final class PrimaryRuns implements MethodInterceptor, CurrentEpoch {
         }
     }
 
-    private static @Nullable Object skip(Method method) {
-        if (method.getReturnType() != void.class) {
+    private static @Nullable Object skip(Method method, boolean mustRun) {
+        if (mustRun || method.getReturnType() != void.class) {
             throw new NotPrimaryException(name(method) + " runs on the primary only, and this instance is a standby");
         }
         LOG.debug("skipped " + name(method) + ": this instance is a standby");
         return null;
     }
 
-    private static String name(Method method) {
+    static String name(Method method) {
         return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()";
     }
 

@@ -240,7 +240,7 @@ final class ApplicationMembershipTest {
 
     private Runnable intercepted(Runnable job) {
         ProxyFactory factory = new ProxyFactory(job);
-        factory.addAdvice(application.runs());
+        factory.addAdvice((MethodInterceptor) call -> application.runs().invoke(call, false, () -> {}));
         return (Runnable) factory.getProxy();
     }
 

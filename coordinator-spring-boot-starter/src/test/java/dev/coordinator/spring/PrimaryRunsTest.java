@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,7 +90,7 @@ final class PrimaryRunsTest {
 
     private Runnable intercepted(Runnable target) {
         ProxyFactory factory = new ProxyFactory(target);
-        factory.addAdvice(runs);
+        factory.addAdvice((MethodInterceptor) call -> runs.invoke(call, false, () -> {}));
         return (Runnable) factory.getProxy();
     }
 }

@@ -1,0 +1,64 @@
+package dev.coordinator.spring;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.ClassUtils;
+
+/** Init and destroy methods of a bean. Spring calls them without the wrapper, or while no instance is primary. */
+final class BeanCallbacks {
+
+    private BeanCallbacks() {}
+
+    static boolean includes(Method method, Class<?> type, Optional<AbstractBeanDefinition> definition) {
+        List<Class<?>> parameters = List.of(method.getParameterTypes());
+        if (parameters.isEmpty()
+                && (isOfInterface(method.getName(), type)
+                        || definition
+                                .filter(bean -> isNamed(method, bean.getInitMethodNames()))
+                                .isPresent())) {
+            return true;
+        }
+        return (parameters.isEmpty() || parameters.equals(List.of(boolean.class)))
+                && definition.filter(bean -> destroys(method, type, bean)).isPresent();
+    }
+
+    private static boolean isOfInterface(String method, Class<?> type) {
+        return switch (method) {
+            case "afterPropertiesSet" -> InitializingBean.class.isAssignableFrom(type);
+            case "afterSingletonsInstantiated" -> SmartInitializingSingleton.class.isAssignableFrom(type);
+            case "destroy" -> DisposableBean.class.isAssignableFrom(type);
+            case "start", "stop" -> SmartLifecycle.class.isAssignableFrom(type);
+            default -> false;
+        };
+    }
+
+    private static boolean destroys(Method method, Class<?> type, AbstractBeanDefinition definition) {
+        String[] names = definition.getDestroyMethodNames();
+        boolean isInferred = names == null
+                ? AutoCloseable.class.isAssignableFrom(type)
+                : List.of(names).contains(AbstractBeanDefinition.INFER_METHOD);
+        if (!isInferred) {
+            return isNamed(method, names);
+        }
+        String inferred = ClassUtils.hasMethod(type, "close") ? "close" : "shutdown";
+        return !DisposableBean.class.isAssignableFrom(type)
+                && method.getName().equals(inferred)
+                && method.getParameterCount() == 0
+                && ClassUtils.hasMethod(type, inferred);
+    }
+
+    private static boolean isNamed(Method method, String @Nullable [] names) {
+        return names != null
+                && Stream.of(names)
+                        .anyMatch(name -> name.equals(method.getName())
+                                || name.equals(ClassUtils.getQualifiedMethodName(method)));
+    }
+}

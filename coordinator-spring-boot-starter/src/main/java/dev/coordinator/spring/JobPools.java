@@ -1,0 +1,125 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.Epoch;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+
+/** Pools of the {@link PrimaryOnly} methods: joins those that methods name, and passes each call to its pool. */
+final class JobPools implements SmartLifecycle {
+
+    private final ApplicationMembership application;
+    private final String applicationPool;
+    private final Supplier<Set<String>> namedPools;
+    private final Environment environment;
+    private final Map<Method, MethodSettings> settings = new ConcurrentHashMap<>();
+    private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
+    /** Not static, because another application context in this process has pools of its own. */
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable PrimaryRuns> innermost = new ThreadLocal<>();
+
+    private volatile boolean running;
+
+    /** @param namedPools called when the application has started */
+    JobPools(
+            ApplicationMembership application,
+            String applicationPool,
+            Supplier<Set<String>> namedPools,
+            Environment environment) {
+        this.application = application;
+        this.applicationPool = applicationPool;
+        this.namedPools = namedPools;
+        this.environment = environment;
+    }
+
+    @Nullable
+    Object invoke(MethodInvocation call) throws Throwable {
+        Method method = AopUtils.getMostSpecificMethod(
+                call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
+        MethodSettings job = settingsOf(method);
+        ApplicationMembership membership = membership(job.pool());
+        boolean isRequest = job.handlesRequests() && !WebRequests.isCalledByScheduler();
+        PrimaryRuns outer = innermost.get();
+        boolean isNested = outer != null || application.runs().isInRun();
+        Optional<Electability.Limit> limit =
+                job.maxDuration().map(duration -> membership.electability().limit(PrimaryRuns.name(method), duration));
+        innermost.set(membership.runs());
+        try {
+            return membership
+                    .runs()
+                    .invoke(call, isRequest || isNested, () -> limit.ifPresent(Electability.Limit::start));
+        } catch (NotPrimaryException e) {
+            throw isRequest ? WebRequests.unavailable(e, method) : e;
+        } finally {
+            innermost.set(outer);
+            if (limit.isPresent() && limit.get().end() && !isNested) {
+                Thread.interrupted(); // The thread continues with other work.
+            }
+        }
+    }
+
+    /** Returns the epoch of the innermost method that runs in this thread. */
+    Epoch currentEpoch() {
+        return Objects.requireNonNullElse(innermost.get(), application.runs()).get();
+    }
+
+    PrimaryRuns runsOf(Method method) {
+        return membership(settingsOf(method).pool()).runs();
+    }
+
+    private MethodSettings settingsOf(Method method) {
+        return settings.computeIfAbsent(method, key -> MethodSettings.of(key, environment));
+    }
+
+    private ApplicationMembership membership(Optional<String> pool) {
+        return pool.filter(name -> !name.equals(applicationPool))
+                .map(name -> Optional.ofNullable(others.get(name)).orElseGet(() -> add(name)))
+                .orElse(application);
+    }
+
+    /** Joins at once if the application runs: the type of a lazy bean may be unknown at the start. */
+    private synchronized ApplicationMembership add(String pool) {
+        ApplicationMembership membership = others.computeIfAbsent(pool, application::inPool);
+        if (running && !membership.isRunning()) {
+            membership.start();
+        }
+        return membership;
+    }
+
+    @Override
+    public int getPhase() {
+        return application.getPhase();
+    }
+
+    @Override
+    public synchronized void start() {
+        namedPools.get().forEach(pool -> membership(Optional.of(pool)));
+        running = true;
+        others.keySet().forEach(this::add);
+    }
+
+    @Override
+    public void stop() {
+        List<ApplicationMembership> joined;
+        synchronized (this) {
+            running = false;
+            joined = List.copyOf(others.values());
+        }
+        joined.forEach(ApplicationMembership::stop);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.coordinator.spring;
+
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
+import org.springframework.util.ReflectionUtils;
+
+/** Task of a {@code @Scheduled} method with {@link PrimaryOnly}. It can make up for the runs that a standby skipped. */
+final class ScheduledJob extends ScheduledMethodRunnable {
+
+    private static final Log LOG = LogFactory.getLog(ScheduledJob.class);
+
+    private final ScheduledTaskRegistrar registrar;
+    private final Supplier<PrimaryRuns> runs;
+    private final boolean catchesUp;
+    private final Runnable onPrimary = this::scheduleCatchUp;
+    /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
+    private final ReadWriteLock turns = new ReentrantReadWriteLock();
+
+    private volatile boolean skipped;
+
+    ScheduledJob(
+            Object bean,
+            Method method,
+            @Nullable String qualifier,
+            ScheduledTaskRegistrar registrar,
+            Supplier<PrimaryRuns> runs,
+            boolean catchesUp) {
+        super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
+        this.registrar = registrar;
+        this.runs = runs;
+        this.catchesUp = catchesUp;
+    }
+
+    @Override
+    public void run() {
+        holding(turns.readLock(), this::runOrDefer);
+    }
+
+    private void runOrDefer() {
+        if (catchesUp) {
+            skipped = true; // Set first, because the instance can become primary right after the check.
+            if (runs.get().deferOnStandby(onPrimary)) {
+                return;
+            }
+            skipped = false;
+        }
+        ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
+                .observation(
+                        null,
+                        new DefaultScheduledTaskObservationConvention(),
+                        () -> new ScheduledTaskObservationContext(getTarget(), getMethod()),
+                        Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP))
+                // The wrapper of the bean replaces a null argument by the epoch.
+                .observe(() -> {
+                    ReflectionUtils.invokeMethod(
+                            getMethod(), getTarget(), new Object[getMethod().getParameterCount()]);
+                });
+    }
+
+    private void scheduleCatchUp() {
+        Runnable task =
+                new ScheduledMethodRunnable(getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
+                    @Override
+                    public void run() {
+                        catchUp();
+                    }
+                };
+        try {
+            Future<?> unused = Objects.requireNonNull(registrar.getScheduler()).schedule(task, Instant.now());
+        } catch (RejectedExecutionException e) {
+            LOG.warn("the skipped run of " + this + " is lost, because its scheduler has rejected it: " + e);
+        }
+    }
+
+    private void catchUp() {
+        if (skipped) {
+            holding(turns.writeLock(), () -> {
+                if (skipped) {
+                    runOrDefer();
+                }
+            });
+        }
+    }
+
+    private static void holding(Lock lock, Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.Epoch;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
+
+/** Rules for {@link PrimaryOnly} methods of controllers. Spring's web classes are named, because they may be absent. */
+final class WebRequests {
+
+    private static final List<String> MAPPINGS = List.of(
+            "org.springframework.web.bind.annotation.RequestMapping",
+            "org.springframework.web.service.annotation.HttpExchange");
+    private static final List<String> LATE_RESULTS = List.of(
+            Callable.class.getName(),
+            "org.springframework.web.context.request.async.DeferredResult",
+            "org.springframework.web.context.request.async.WebAsyncTask");
+    private static final String STATUS_EXCEPTION = "org.springframework.web.server.ResponseStatusException";
+    private static final int SERVICE_UNAVAILABLE = 503;
+
+    private WebRequests() {}
+
+    static boolean areHandledBy(Method method) {
+        return MAPPINGS.stream().anyMatch(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent);
+    }
+
+    /** Returns why the annotation can't work on this method, if it handles requests. */
+    static Optional<String> problem(Method method) {
+        if (!areHandledBy(method)) {
+            return Optional.empty();
+        }
+        if (List.of(method.getParameterTypes()).contains(Epoch.class)) {
+            return Optional.of("Spring would read the Epoch parameter from the request. Inject CurrentEpoch instead");
+        }
+        boolean isAsync = Stream.of(method, method.getDeclaringClass())
+                .anyMatch(element -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
+                        .isPresent(Async.class));
+        if (isAsync && method.getReturnType() == void.class) {
+            return Optional.of("a standby would confirm requests that it discards. Remove @Async");
+        }
+        if (LATE_RESULTS.contains(method.getReturnType().getName())) {
+            return Optional.of("it returns before its work has ended. Wait for the result in the method");
+        }
+        return Optional.empty();
+    }
+
+    /** A method of a controller can be {@code @Scheduled} too. */
+    static boolean isCalledByScheduler() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.anyMatch(
+                        frame -> ScheduledMethodRunnable.class.isAssignableFrom(frame.getDeclaringClass())));
+    }
+
+    /** Returns the exception for which Spring responds with 503. An {@code @ExceptionHandler} also matches its cause. */
+    static RuntimeException unavailable(NotPrimaryException cause, Method handler) {
+        try {
+            return (RuntimeException) ClassUtils.forName(
+                            STATUS_EXCEPTION, handler.getDeclaringClass().getClassLoader())
+                    .getConstructor(int.class, String.class, Throwable.class)
+                    .newInstance(SERVICE_UNAVAILABLE, "this instance is not primary", cause);
+        } catch (ReflectiveOperationException e) {
+            cause.addSuppressed(e);
+            return cause;
+        }
+    }
+}

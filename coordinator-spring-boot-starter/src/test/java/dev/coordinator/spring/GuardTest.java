@@ -1,0 +1,344 @@
+package dev.coordinator.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.StandbyReason;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import kotlin.coroutines.Continuation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextStoppedEvent;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** A {@link PrimaryOnly} method is guarded however Spring calls it, or the application doesn't start. */
+@Timeout(120)
+final class GuardTest {
+
+    private final List<String> done = new CopyOnWriteArrayList<>();
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+            .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
+            .withAllowCircularReferences(true)
+            .withBean(Done.class, () -> new Done(done));
+
+    @ParameterizedTest
+    @CsvSource({"Payer, Planner", "Planner, Payer", "CachingPayer, Planner", "Planner, CachingPayer"})
+    void beansOfACircleAreGuarded(String first, String second) throws ClassNotFoundException {
+        application
+                .withUserConfiguration(nested(first), nested(second), Features.class)
+                .run(context -> {
+                    await().until(() -> done.containsAll(List.of("paid", "billed")));
+                    lose(context);
+                    done.clear();
+                    await().until(() -> done.size() > 10);
+                    assertThat(done).containsOnly("planned");
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Initializing, init or destroy method",
+        "Disposable, init or destroy method",
+        "Closeable, init or destroy method",
+        "NamedInit, init or destroy method",
+        "NamedDestroy, init or destroy method",
+        "InferredDestroy, init or destroy method",
+        "Suspending, a suspend function",
+        "CircularListener, circular reference",
+        "EpochFromRequest, Inject CurrentEpoch",
+        "AsyncRequest, would confirm requests",
+        "LateResponse, returns before its work has ended"
+    })
+    void methodThatCannotBeGuardedIsRejected(String bean, String problem) throws ClassNotFoundException {
+        application
+                .withUserConfiguration(nested(bean))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("@PrimaryOnly can't be used on")
+                        .hasMessageContaining(problem));
+        assertThat(done).isEmpty();
+    }
+
+    @Test
+    void methodThatOnlyHasTheNameOfADestroyMethodIsAccepted() {
+        application.withBean(Migration.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Payer.class, CachingPayer.class})
+    void proxyIsPreparedAheadOfTime(Class<?> payer) {
+        RuntimeHints hints = new RuntimeHints();
+        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+            context.register(Features.class, payer, CoordinatorAutoConfiguration.class);
+            context.refreshForAotProcessing(hints);
+        }
+        assertThat(hints.reflection().typeHints())
+                .anyMatch(hint -> hint.getType().getName().startsWith(payer.getName() + "$$SpringCGLIB"));
+    }
+
+    @Test
+    void standbyRespondsWith503() throws IOException {
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Orders.class)
+                .run(
+                        "--spring.application.name=billing",
+                        "--coordinator.enabled=false",
+                        "--server.address=127.0.0.1",
+                        "--server.port=0")) {
+            List<String> paths = List.of("/take", "/count", "/refresh");
+            for (String path : paths) {
+                assertThat(status(context, path)).as(path).isEqualTo(200);
+            }
+            lose(context);
+            for (String path : paths) {
+                assertThat(status(context, path)).as(path).isEqualTo(503);
+            }
+        }
+    }
+
+    @Test
+    void workerKeepsItsProcessAliveUntilItIsClosed() {
+        application.withBean(PrimaryOnlyTest.BrokenConsumer.class).run(context -> {
+            lose(context);
+            assertThat(keepsAlive()).isTrue();
+        });
+        await().until(() -> !keepsAlive());
+        application.run(context ->
+                assertThat(keepsAlive()).as("without a PrimaryLifecycle").isFalse());
+    }
+
+    private static boolean keepsAlive() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals("coordinator-keep-alive") && !thread.isDaemon());
+    }
+
+    private static int status(ApplicationContext context, String path) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + path);
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private static void lose(ApplicationContext context) {
+        context.getBean(ApplicationMembership.class).onStandby(StandbyReason.STEP_DOWN);
+    }
+
+    private static Class<?> nested(String name) throws ClassNotFoundException {
+        return Class.forName(GuardTest.class.getName() + "$" + name);
+    }
+
+    record Done(List<String> steps) {}
+
+    @EnableScheduling
+    @EnableCaching(proxyTargetClass = true)
+    static class Features {
+        @Bean
+        CacheManager caches() {
+            return new ConcurrentMapCacheManager();
+        }
+    }
+
+    static class Payer {
+        private final Done done;
+
+        Payer(Done done) {
+            this.done = done;
+        }
+
+        @Autowired
+        void use(Planner planner) {}
+
+        @PrimaryOnly
+        public void pay() {
+            done.steps().add("paid");
+        }
+
+        @Scheduled(cron = "* * * * * *")
+        @Scheduled(fixedDelay = 5)
+        @PrimaryOnly
+        public void bill() {
+            done.steps().add("billed");
+        }
+    }
+
+    static class CachingPayer extends Payer {
+        CachingPayer(Done done) {
+            super(done);
+        }
+
+        @CacheEvict(cacheNames = "prices", allEntries = true)
+        @PrimaryOnly
+        @Override
+        public void pay() {
+            super.pay();
+        }
+    }
+
+    static class Planner {
+        private final Done done;
+        private Runnable pay = () -> {};
+
+        Planner(Done done) {
+            this.done = done;
+        }
+
+        @Autowired
+        void use(Payer payer) {
+            pay = payer::pay;
+        }
+
+        @Scheduled(fixedDelay = 5)
+        void plan() {
+            pay.run();
+            done.steps().add("planned");
+        }
+    }
+
+    static class Migration {
+        private final Done done;
+
+        Migration(Done done) {
+            this.done = done;
+        }
+
+        @PrimaryOnly
+        public void migrate() {
+            done.steps().add("migrated");
+        }
+
+        @PrimaryOnly
+        public void shutdown() {}
+    }
+
+    static class Initializing implements InitializingBean {
+        @PrimaryOnly
+        @Override
+        public void afterPropertiesSet() {
+            throw new AssertionError("it ran");
+        }
+    }
+
+    static class Disposable implements DisposableBean {
+        @PrimaryOnly
+        @Override
+        public void destroy() {}
+    }
+
+    static class Closeable implements AutoCloseable {
+        @PrimaryOnly
+        @Override
+        public void close() {}
+    }
+
+    static class NamedInit {
+        @Bean(initMethod = "migrate", destroyMethod = "")
+        Migration migration(Done done) {
+            return new Migration(done);
+        }
+    }
+
+    static class NamedDestroy {
+        @Bean(destroyMethod = "migrate")
+        Migration migration(Done done) {
+            return new Migration(done);
+        }
+    }
+
+    static class InferredDestroy {
+        @Bean
+        Migration migration(Done done) {
+            return new Migration(done);
+        }
+    }
+
+    static class Suspending {
+        @PrimaryOnly
+        Object run(Continuation continuation) {
+            return continuation;
+        }
+    }
+
+    static class CircularListener implements ApplicationListener<ContextStoppedEvent> {
+        @Autowired
+        void use(CircularListener self) {}
+
+        @PrimaryOnly
+        @Override
+        public void onApplicationEvent(ContextStoppedEvent event) {}
+    }
+
+    static class EpochFromRequest {
+        @GetMapping("/take")
+        @PrimaryOnly
+        void take(Epoch epoch) {}
+    }
+
+    static class AsyncRequest {
+        @GetMapping("/take")
+        @Async
+        @PrimaryOnly
+        void take() {}
+    }
+
+    static class LateResponse {
+        @GetMapping("/take")
+        @PrimaryOnly
+        Callable<String> take() {
+            return () -> "late";
+        }
+    }
+
+    @EnableAutoConfiguration
+    @RestController
+    static class Orders {
+        @GetMapping("/take")
+        @PrimaryOnly
+        void take() {}
+
+        @GetMapping("/count")
+        @PrimaryOnly
+        String count() {
+            return "0";
+        }
+
+        @GetMapping("/refresh")
+        @Scheduled(fixedDelay = 3_600_000)
+        @PrimaryOnly
+        void refresh() {}
+    }
+}
