@@ -51,6 +51,8 @@ public final class ProgressRule {
         MEMORY,
         /** The apply thread. */
         APPLY,
+        /** Committed entries that wait to be applied. */
+        BACKLOG,
         /** Another thread that every check-in needs. */
         THREADS,
         /** The leader's entries are not applied, for whatever reason. */
@@ -167,7 +169,7 @@ public final class ProgressRule {
         return switch (cause) {
             case MEMORY -> Long.MAX_VALUE;
             case DISK -> limitNanos * 5;
-            case APPLY, THREADS, COMMIT -> limitNanos * 5 / 4;
+            case APPLY, BACKLOG, THREADS, COMMIT -> limitNanos * 5 / 4;
         };
     }
 

@@ -134,6 +134,7 @@ public final class RaftNode implements ReplicatedLog {
                 Map.of(
                         StallCause.DISK, storage::write,
                         StallCause.APPLY, stateMachine.work()::current,
+                        StallCause.BACKLOG, sampler.backlog()::current,
                         StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE));
         progressMonitor.watch(sampler.executor());
         drainingTimeoutMillis = Math.toIntExact(

@@ -24,6 +24,7 @@ final class StatusSampler {
             new ScheduledThreadPoolExecutor(1, NonRejectingExecutors.threadFactory("raft-status"));
     private final Node node;
     private final VerifyingStorageFactory storage;
+    private final ApplyBacklog backlog = new ApplyBacklog();
     private volatile Sample latest = new Sample(0, 0, 0, Optional.empty());
 
     StatusSampler(Node node, VerifyingStorageFactory storage) {
@@ -41,6 +42,10 @@ final class StatusSampler {
         return executor;
     }
 
+    ApplyBacklog backlog() {
+        return backlog;
+    }
+
     Sample latest() {
         return latest;
     }
@@ -50,6 +55,7 @@ final class StatusSampler {
         try {
             latest =
                     new Sample(storage.term(), node.getLastCommittedIndex(), node.getLastLogIndex(), reachableVoters());
+            backlog.observe(latest.committedIndex(), node.getLastAppliedLogIndex());
         } catch (IllegalStateException inactive) {
             return;
         }

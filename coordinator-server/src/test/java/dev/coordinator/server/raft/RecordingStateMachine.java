@@ -7,10 +7,12 @@ import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Minimal state machine that keeps every entry in order. The entry {@value #POISON} can't be applied. */
@@ -24,6 +26,7 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     private final AtomicInteger damagedSnapshots = new AtomicInteger();
     private volatile boolean verifies = true;
     private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
+    private volatile Duration delay = Duration.ZERO;
     private long lastIndex;
     private Optional<Term> leading = Optional.empty();
 
@@ -42,6 +45,11 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     @Override
     public void apply(long index, byte[] entry, Optional<Proposal> proposal) {
         mayApply.join();
+        if (!delay.isZero()) {
+            new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, delay.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
         record(index, entry, proposal);
     }
 
@@ -93,6 +101,11 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     /** Blocks the apply thread at the next entry, until {@link #unblock}. */
     void block() {
         mayApply = new CompletableFuture<>();
+    }
+
+    /** Lets each entry take this long. */
+    void slowDown(Duration each) {
+        delay = each;
     }
 
     void unblock() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.server.cluster.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,29 @@ final class StalledNodeTest {
             group.appendMany("after", 1);
             group.awaitEverywhere(List.of("blocking", "after0"));
             assertThat(group.stateMachine(sick).events()).isEqualTo(eventsBefore);
+        }
+    }
+
+    /** No entry is slow by itself. */
+    @Test
+    void followerThatFallsBehindIsStalledAndDoesNotBecomeLeader() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            NodeId leader = group.awaitLeader();
+            NodeId sick = group.members().stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            group.stateMachine(sick).slowDown(Duration.ofMillis(200));
+            group.appendMany("entry", 400);
+            await().atMost(TestGroup.TIMEOUT)
+                    .until(() -> group.node(sick).status().stalled());
+
+            group.stopAbruptly(leader);
+
+            assertThat(awaitLeaderOtherThan(group, leader)).isNotEqualTo(sick);
+            group.stateMachine(sick).slowDown(Duration.ZERO);
+            await().atMost(TestGroup.TIMEOUT)
+                    .until(() -> !group.node(sick).status().stalled());
         }
     }
 
