@@ -47,7 +47,7 @@ final class BenchmarksTest {
     private static List<String> written() {
         return new ClassFileImporter()
                         .withImportOption(location -> location.contains("Benchmark"))
-                        .importPackages("dev.coordinator.server")
+                        .importPackages("dev.coordinator.server", "dev.coordinator.lease")
                         .stream()
                         .flatMap(type -> type.getMethods().stream())
                         .filter(method -> method.isAnnotatedWith(Benchmark.class))
