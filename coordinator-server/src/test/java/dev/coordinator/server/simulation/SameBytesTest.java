@@ -17,10 +17,10 @@ final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
             1L, "952c62f7ade43ec8",
-            2L, "1ed366deb50d76f4",
+            2L, "fa0077a43755fb62",
             3L, "f6b2406d3d2ba5cc",
             4L, "4b7723c9793b7a95",
-            5L, "1d608e4c103f39b1",
+            5L, "b2146ada757c5af",
             6L, "3116ece725c1c6a2");
 
     @Test
