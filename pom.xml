@@ -716,6 +716,76 @@
   </build>
 
   <profiles>
+    <!-- mvn -B verify -Pquick: the format of all modules, then their tests that start no node processes and don't take
+         long. Without Error Prone and the files of a release. Its classes are in target/quick, so that the complete
+         build compiles and checks them again. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <skipITs>true</skipITs>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <cyclonedx.skip>true</cyclonedx.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <exec.skip>true</exec.skip>
+        <jdeb.skip>true</jdeb.skip>
+        <mdep.skip>true</mdep.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-first</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <checkSkip>false</checkSkip>
+                  <java>
+                    <includes>
+                      <include>*/src/*/java/**/*.java</include>
+                    </includes>
+                  </java>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>2</forkCount>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <!-- Searches through many states. -->
+                <exclude>**/ModelTest.java</exclude>
+                <exclude>**/SimulationTest.java</exclude>
+                <exclude>**/fuzz/*.java</exclude>
+                <!-- Groups of Raft nodes, which wait for real timers. -->
+                <exclude>%regex[.*/raft/(ClusterProbe|Damaged.*|DivergedLog|RaftNode|StalledNode|VoterConfiguration)Test.class]</exclude>
+                <!-- Other programs. -->
+                <exclude>**/ClientsTest.java</exclude>
+                <exclude>**/AlertRulesTest.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- All files of a release, in target/release. The image's base must be reachable: see coordinator-image. -->
     <profile>
       <id>release</id>
