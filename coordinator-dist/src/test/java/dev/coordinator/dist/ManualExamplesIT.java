@@ -210,7 +210,7 @@ final class ManualExamplesIT {
     private static Unpacked.Ended run(String script, String expectation) throws IOException, InterruptedException {
         Path home = Files.createTempDirectory(scratch, "example");
         Files.createSymbolicLink(home.resolve(product.archive().getFileName()), product.archive());
-        Files.createSymbolicLink(home.resolve("docs"), product.file("docs"));
+        Files.createSymbolicLink(home.resolve("clients"), product.file("clients"));
         String mapped = ABSOLUTE.matcher(script.replace("VERSION", product.version()))
                 .replaceAll(root + "/")
                 .replace("localhost:7400", "127.0.0.1:" + apiPort)
