@@ -259,7 +259,8 @@ final class CycleInstance {
             report("another run has replaced this one. Give each instance an id of its own");
         }
         latest = response;
-        if (response.getRole() != Role.ROLE_SUPERSEDED || !response.getPrimary().getInstanceId().isEmpty()) {
+        if (response.getRole() != Role.ROLE_SUPERSEDED
+                || !response.getPrimary().getInstanceId().isEmpty()) {
             neededSince = clock.millis();
         }
         nonce = response.getNonce();
