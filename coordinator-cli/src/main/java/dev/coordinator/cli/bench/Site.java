@@ -21,9 +21,10 @@ final class Site implements AutoCloseable {
 
     private static final long LOOK_MILLIS = 100;
 
-    private final EventLoopGroup loops = new NioEventLoopGroup(
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("site", true));
+    private final EventLoopGroup loops =
+            new NioEventLoopGroup(Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("site", true));
     private final SiteTally tally = new SiteTally(System.nanoTime());
+    private final ConnectTurns turns = new ConnectTurns();
     private final List<SiteInstance> instances = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -41,7 +42,7 @@ final class Site implements AutoCloseable {
                     Integer.toString(number + 1),
                     ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
             SiteInstance instance =
-                    new SiteInstance(number, identity, nodes, connector, loops.next(), tally, maxInterval);
+                    new SiteInstance(number, identity, nodes, connector, loops.next(), tally, turns, maxInterval);
             instances.add(instance);
             instance.start(ramp.toNanos() / count * number);
         }
@@ -80,6 +81,7 @@ final class Site implements AutoCloseable {
 
     @Override
     public void close() {
+        turns.clear();
         instances.forEach(SiteInstance::stop);
         // The quiet period lets the channels close.
         loops.shutdownGracefully(500, 20_000, TimeUnit.MILLISECONDS).awaitUninterruptibly();

@@ -33,6 +33,7 @@ final class SiteInstance {
     private final Connector connector;
     private final EventLoop loop;
     private final SiteTally tally;
+    private final ConnectTurns turns;
     private final long maxIntervalNanos;
     private @Nullable Connection connection;
     private @Nullable Future<?> timer;
@@ -42,6 +43,7 @@ final class SiteInstance {
     private boolean isInterrupted;
     private long epoch;
     private long leaseEndNanos;
+    private boolean hasTurn;
     private boolean isStopped;
 
     SiteInstance(
@@ -51,6 +53,7 @@ final class SiteInstance {
             Connector connector,
             EventLoop loop,
             SiteTally tally,
+            ConnectTurns turns,
             Duration maxInterval) {
         this.number = number;
         this.instance = instance;
@@ -58,6 +61,7 @@ final class SiteInstance {
         this.connector = connector;
         this.loop = loop;
         this.tally = tally;
+        this.turns = turns;
         this.maxIntervalNanos = maxInterval.toNanos();
         // Not by the number alone: the first instance of each pool, its primary, would use the same node.
         this.node = (number + number / Site.INSTANCES_PER_POOL) % nodes;
@@ -79,6 +83,26 @@ final class SiteInstance {
     }
 
     private void checkIn() {
+        if (connection != null) {
+            send();
+            return;
+        }
+        turns.await(() -> loop.execute(() -> {
+            hasTurn = true;
+            if (!isStopped) {
+                send();
+            }
+        }));
+    }
+
+    private void endTurn() {
+        if (hasTurn) {
+            hasTurn = false;
+            turns.end();
+        }
+    }
+
+    private void send() {
         Connection open = connection == null ? new Connection() : connection;
         connection = open;
         instance.startCheckIn(System.nanoTime());
@@ -87,6 +111,7 @@ final class SiteInstance {
     }
 
     private void answered(CheckInResponse response) {
+        endTurn();
         long now = System.nanoTime();
         boolean isPrimary = response.getRole() == Role.ROLE_PRIMARY;
         boolean isRenewed =
@@ -113,6 +138,7 @@ final class SiteInstance {
     }
 
     private void failed(String why) {
+        endTurn();
         if (instance.isWaiting()) {
             tally.failed(why);
         }
