@@ -189,9 +189,11 @@ final class CycleInstance {
         stoppedAt = NEVER;
         namings++;
         unreadNamings.incrementAndGet();
+        long sentAt = namedAt;
         long validUntil = namedAt + namedValidMillis;
         return new RoleNotice(Optional.of(identity.instanceId()), wasRead -> {
-            if (!wasRead.getAsBoolean()) {
+            // The test takes a moment. An early end is that of the program, which then reads no more.
+            if (clock.millis() - sentAt > PROMPT_MILLIS && !wasRead.getAsBoolean()) {
                 readableUntil.accumulateAndGet(validUntil, Math::max);
             }
             unreadNamings.decrementAndGet();

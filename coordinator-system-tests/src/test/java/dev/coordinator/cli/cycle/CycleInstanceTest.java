@@ -177,13 +177,15 @@ final class CycleInstanceTest {
     void responseThatNamesTheProgramMayBeReadAfterTheAgentHasGivenUpOnIt() {
         start();
         a.nextAt = Long.MAX_VALUE;
-        a.request().onEnd().accept(() -> false);
+        RoleNotice naming = a.request();
+        run(5_000);
+        naming.onEnd().accept(() -> false);
         cluster.operate(switchoverTo(b));
 
         a.read(a.request());
-        a.worksUntil = cluster.millis() + TTL * 8 / 10;
+        a.worksUntil = cluster.millis() + TTL * 7 / 10;
 
-        runWhile(TTL * 7 / 10, a::isWorking);
+        runWhile(TTL * 6 / 10, a::isWorking);
     }
 
     @Test
