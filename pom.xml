@@ -93,6 +93,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <h2.version>2.4.240</h2.version>
+    <shedlock.version>7.9.0</shedlock.version>
     <jazzer.version>0.30.0</jazzer.version>
     <pitest.version>1.30.1</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>

@@ -1,0 +1,30 @@
+package dev.coordinator.recipes;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.spring.PrimaryOnly;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Job that reads a value and writes a new one, so a late write would undo the work of the next primary. */
+@Component
+class FeeJob {
+
+    private final Fence fence;
+    private final JdbcClient jdbc;
+
+    FeeJob(Fence fence, JdbcClient jdbc) {
+        this.fence = fence;
+        this.jdbc = jdbc;
+    }
+
+    @Scheduled(fixedDelay = 60_000)
+    @PrimaryOnly
+    @Transactional
+    public void chargeFee(Epoch epoch) {
+        fence.pass(epoch); // before anything is read
+        long cents = jdbc.sql("SELECT cents FROM account").query(Long.class).single();
+        jdbc.sql("UPDATE account SET cents = ?").param(cents + 100).update();
+    }
+}
