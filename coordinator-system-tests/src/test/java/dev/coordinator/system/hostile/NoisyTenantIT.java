@@ -17,6 +17,7 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
@@ -52,6 +54,7 @@ final class NoisyTenantIT {
     Path folder;
 
     private final AtomicInteger lost = new AtomicInteger();
+    private final AtomicInteger calls = new AtomicInteger();
     private ThreeNodes cluster;
 
     @BeforeEach
@@ -96,7 +99,7 @@ final class NoisyTenantIT {
      */
     private Membership standbyOfKilledPrimary(Coordinator client) {
         retryingOverload()
-                .untilAsserted(() -> LeaseServiceGrpc.newBlockingStub(cluster.channel(0))
+                .untilAsserted(() -> LeaseServiceGrpc.newBlockingStub(nextNode())
                         .withDeadlineAfter(20, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.newBuilder()
                                 .setPool("orders")
@@ -105,17 +108,22 @@ final class NoisyTenantIT {
         return client.join(Member.of("orders", "successor"), new Loss());
     }
 
+    /** A flooded node rejects calls when its queue is full, and when it has fallen behind the others. */
     private static ConditionFactory retryingOverload() {
         return await().atMost(PATIENCE)
-                .ignoreExceptionsMatching(
-                        refused -> Status.fromThrowable(refused).getCode() == Code.RESOURCE_EXHAUSTED);
+                .ignoreExceptionsMatching(refused -> Set.of(Code.RESOURCE_EXHAUSTED, Code.UNAVAILABLE)
+                        .contains(Status.fromThrowable(refused).getCode()));
+    }
+
+    private ManagedChannel nextNode() {
+        return cluster.channel(calls.getAndIncrement() % 3);
     }
 
     /** Reads are rejected first, also while the last check-ins of a flood are queued. */
     private Change lastGrant(String pool) {
         List<Change> changes = retryingOverload()
                 .until(
-                        () -> PoolServiceGrpc.newBlockingStub(cluster.channel(0))
+                        () -> PoolServiceGrpc.newBlockingStub(nextNode())
                                 .withDeadlineAfter(20, TimeUnit.SECONDS)
                                 .getHistory(GetHistoryRequest.newBuilder()
                                         .setPool(pool)
