@@ -11,6 +11,8 @@ import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,11 +58,26 @@ final class TlsIT {
                 await().atMost(PATIENCE).until(() -> loaded(rotated) > before);
             }
             int leader = nodes.awaitLeader();
+            assertNativeTlsFromTheDataDirectory(leader);
             nodes.kill(leader);
             nodes.awaitLeader();
 
             assertThat(membership.isPrimary()).isTrue();
             assertThat(membership.fencingToken()).isEqualTo(epoch);
+        }
+    }
+
+    /** The temporary folder may be mounted noexec. */
+    private void assertNativeTlsFromTheDataDirectory(int node) throws IOException {
+        Path maps = Path.of("/proc", Long.toString(nodes.process(node).handle().pid()), "maps");
+        if (Files.exists(maps)) {
+            assertThat(nodes.process(node).output())
+                    .containsOnlyOnce("event=tls-provider listener=api provider=BoringSSL");
+            assertThat(Files.readAllLines(maps))
+                    .filteredOn(mapping -> mapping.contains("netty"))
+                    .filteredOn(mapping -> mapping.contains(".so"))
+                    .anyMatch(mapping -> mapping.contains("tcnative"))
+                    .allMatch(mapping -> mapping.contains(folder.toString()));
         }
     }
 
