@@ -28,10 +28,26 @@ final class SiteConnections {
     private final Optional<SSLContext> context;
 
     SiteConnections(List<TcpEndpoint> nodes, Optional<ClientTls> tls, Optional<ClientToken> token) {
+        this(
+                nodes,
+                tls.map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create),
+                tls.map(ClientTls::context),
+                token);
+    }
+
+    /**
+     * @param credentials for gRPC
+     * @param context for HTTP
+     */
+    SiteConnections(
+            List<TcpEndpoint> nodes,
+            ChannelCredentials credentials,
+            Optional<SSLContext> context,
+            Optional<ClientToken> token) {
         this.nodes = nodes;
         this.token = token;
-        this.credentials = tls.map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create);
-        this.context = tls.map(ClientTls::context);
+        this.credentials = credentials;
+        this.context = context;
     }
 
     CheckInClient session(int instance, int node, EventLoop loop, CheckInClient.ResponseListener listener) {

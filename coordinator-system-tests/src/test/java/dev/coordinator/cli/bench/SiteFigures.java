@@ -9,6 +9,11 @@ import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ThreeNodes;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,11 +110,19 @@ final class SiteFigures {
         }
     }
 
-    private static SiteConnections connections(List<String> addresses, ClientTls tls) {
+    /** With BoringSSL. The JDK's handshakes would make this process the slowest part of every reconnection. */
+    private static SiteConnections connections(List<String> addresses, ClientTls tls) throws SSLException {
         List<TcpEndpoint> nodes = Endpoint.parseAll(String.join(",", addresses)).stream()
                 .map(TcpEndpoint.class::cast)
                 .toList();
-        return new SiteConnections(nodes, Optional.of(tls), Optional.empty());
+        ClientTls.Own own = tls.own().orElseThrow();
+        SslContext context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+                .protocols("TLSv1.3")
+                .trustManager(tls.authorities().orElseThrow().toFile())
+                .keyManager(own.certificate().toFile(), own.key().toFile())
+                .build();
+        return new SiteConnections(
+                nodes, NettySslContextChannelCredentials.create(context), Optional.empty(), Optional.empty());
     }
 
     private static Site start(int instances, SiteInstance.Connector connector, Duration ramp) {
