@@ -2,11 +2,8 @@ package dev.coordinator.cli.cycle;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.rpc.ErrorInfo;
+import dev.coordinator.client.internal.ErrorDetails;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +32,7 @@ final class CycleException extends RuntimeException {
 
     /** Translates the failure of a call to the cluster. */
     static CycleException of(StatusRuntimeException failure) {
-        String reason = reason(failure);
+        String reason = ErrorDetails.of(failure).reason();
         String title = Objects.requireNonNullElse(failure.getStatus().getDescription(), "the cluster can't be reached");
         return switch (failure.getStatus().getCode()) {
             case UNAVAILABLE, CANCELLED -> new CycleException("503.not-ready", title, true, failure);
@@ -60,20 +57,6 @@ final class CycleException extends RuntimeException {
 
     private static CycleException permanent(String code, StatusRuntimeException failure) {
         return new CycleException(code, String.valueOf(failure.getStatus().getDescription()), false, failure);
-    }
-
-    private static String reason(StatusRuntimeException failure) {
-        for (Any detail : StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers())
-                .getDetailsList()) {
-            try {
-                if (detail.is(ErrorInfo.class)) {
-                    return detail.unpack(ErrorInfo.class).getReason();
-                }
-            } catch (InvalidProtocolBufferException damaged) {
-                return "";
-            }
-        }
-        return "";
     }
 
     int status() {

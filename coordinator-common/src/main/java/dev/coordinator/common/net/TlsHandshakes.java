@@ -29,7 +29,9 @@ public final class TlsHandshakes {
     /** After this time a handshake no longer counts, so that clients that never finish can't block the others. */
     private static final long COUNTED_MILLIS = 3_000;
 
+    /** With more handshakes in progress than this, many clients connect at once. */
     private static final int CROWD = 16;
+
     private static final long SWEEP_SECONDS = 5;
 
     private final EventLoops thread = EventLoops.start("handshake", 1);

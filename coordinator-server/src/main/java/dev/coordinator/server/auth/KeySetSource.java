@@ -41,7 +41,7 @@ sealed interface KeySetSource {
             }
             if (!url.getScheme().equals("https") && !(url.getScheme().equals("http") && isLoopback(url.getHost()))) {
                 throw new IllegalArgumentException(
-                        "must be https, or http to this machine: whoever can change the keys can act as any caller");
+                        "must be https, or http to this machine: changed keys would let an attacker act as any caller");
             }
             return url;
         }
