@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * Connection to a Coordinator cluster. One connection serves all memberships of a process, up to 10000.
@@ -48,6 +50,9 @@ public final class Coordinator implements AutoCloseable {
     };
 
     private final Map<String, DefaultMembership> memberships = new ConcurrentHashMap<>();
+    /** Superseded memberships that are still leaving, while the application has joined again. */
+    private final Set<DefaultMembership> replaced = ConcurrentHashMap.newKeySet();
+
     private final EventLoop eventLoop;
     private final ConnectionManager connectionManager;
     private final ExecutorService callbackThreads = newCallbackThreads();
@@ -64,6 +69,7 @@ public final class Coordinator implements AutoCloseable {
                 connectionManager,
                 settings.backoffPolicy(random),
                 callbacks,
+                settings.simulatedCallbacks().orElse(this::runOnOwnThread),
                 settings.taskThreads(),
                 settings.closeTimeout(),
                 this::forget);
@@ -158,9 +164,16 @@ public final class Coordinator implements AutoCloseable {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            if (memberships.putIfAbsent(key(member.pool(), member.instanceId()), membership) != null) {
-                throw new IllegalArgumentException("this client has already joined as " + instanceRun);
+            String key = key(member.pool(), member.instanceId());
+            DefaultMembership earlier = memberships.get(key);
+            if (earlier != null) {
+                if (earlier.status().role() != MemberRole.SUPERSEDED) {
+                    throw new IllegalArgumentException("this client has already joined as " + instanceRun);
+                }
+                replaced.add(earlier);
+                CompletableFuture<Void> unused = earlier.termination().thenRun(() -> replaced.remove(earlier));
             }
+            memberships.put(key, membership);
         }
         membership.start();
         return membership;
@@ -175,7 +188,8 @@ public final class Coordinator implements AutoCloseable {
         synchronized (memberships) {
             closed = true;
         }
-        List<DefaultMembership> open = List.copyOf(memberships.values());
+        List<DefaultMembership> open =
+                Stream.concat(memberships.values().stream(), replaced.stream()).toList();
         open.forEach(DefaultMembership::beginLeave);
         boolean fromInside = open.stream().anyMatch(DefaultMembership::isCallbackThread);
         if (fromInside) {
@@ -192,6 +206,15 @@ public final class Coordinator implements AutoCloseable {
         eventLoop.execute(connectionManager::close);
         eventLoop.shutdown();
         callbackThreads.shutdown();
+    }
+
+    /** Not on the application's executor, whose only thread may wait for this job. */
+    private void runOnOwnThread(Runnable job) {
+        try {
+            callbackThreads.execute(job);
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // The client is closed, or can't create a thread.
+            job.run();
+        }
     }
 
     private void forget(DefaultMembership membership) {

@@ -142,6 +142,10 @@ public final class CoordinatorBuilder {
         return simulated.map(SimulationContext::taskThreads).orElse(Thread::new);
     }
 
+    Optional<Executor> simulatedCallbacks() {
+        return simulated.map(SimulationContext::callbacks);
+    }
+
     BackoffPolicy backoffPolicy(Random random) {
         return new BackoffPolicy(attemptTimeout, random);
     }

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
+import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
@@ -13,10 +14,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -40,6 +44,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private static final Duration TIMER_MARGIN = Duration.ofMillis(1);
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
+    private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
     private final InstanceRun instanceRun;
@@ -53,6 +58,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
     private final Executor callbacks;
+    private final Executor writeResults;
+    private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
 
@@ -61,6 +68,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     /** Kinds of rejections that were logged since the last response. */
     private final Set<String> loggedRejections = new HashSet<>();
 
+    private final Set<String> loggedNotices = new HashSet<>();
     private Optional<CheckInConnection> latestConnection = Optional.empty();
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
@@ -80,6 +88,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         this.taskThreads = context.taskThreads();
         this.closeTimeout = context.closeTimeout();
         this.callbacks = context.callbacks();
+        this.writeResults = context.writeResults();
         this.onEnded = context.onEnded();
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
@@ -93,6 +102,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             ConnectionManager connectionManager,
             BackoffPolicy backoffPolicy,
             Executor callbacks,
+            Executor writeResults,
             ThreadFactory taskThreads,
             Duration closeTimeout,
             Consumer<DefaultMembership> onEnded) {}
@@ -125,6 +135,10 @@ final class DefaultMembership implements Membership, ResponseHandler {
             loggedRejections.clear();
             LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
         }
+        String notice = response.getLeaseTtlNotice();
+        if (!notice.isEmpty() && loggedNotices.size() < MAX_NOTICES && loggedNotices.add(notice)) {
+            LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceRun, notice);
+        }
         apply(now -> {
             connectionManager.returnToFirstNode(now);
             return stateMachine.handleResponse(now, seq, response);
@@ -142,6 +156,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         if (requestFailure instanceof RequestFailure.RetryLater) {
             connectionManager.checkInPostponed(requestFailure.message());
         } else if (requestFailure instanceof RequestFailure.PermanentRejection
+                && !stateMachine.carriesWrite(seq) // The writer receives the rejection.
                 && !isLeaving // A cluster that hasn't received a check-in yet doesn't know the instance.
                 && loggedRejections.add(OutageLog.withoutNumbers(requestFailure.message()))) {
             LOG.log(
@@ -193,6 +208,77 @@ final class DefaultMembership implements Membership, ResponseHandler {
         } catch (UncheckedIOException e) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Checkpoints checkpoints(Epoch epoch) {
+        MembershipSnapshot.EpochCheckpoints latest = snapshot.checkpoints();
+        if (latest.epoch() != epoch.number()) {
+            throw CheckpointException.notPrimary(epoch);
+        }
+        return latest.known();
+    }
+
+    @Override
+    public void writeCheckpoints(Epoch epoch, Map<String, String> values) {
+        CompletableFuture<Void> result = submit(epoch, values);
+        boolean interrupted = Thread.interrupted();
+        // Reads the clock itself, so that it returns at the end of the lease even if the event loop doesn't run.
+        boolean waits = true;
+        while (!result.isDone() && waits) {
+            waits = holds(epoch); // One more round after that, in which the event loop may know the result.
+            try {
+                eventLoop.await(result, MAX_HOLDER_SLEEP);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            } catch (ExecutionException | TimeoutException e) {
+                // The condition of the loop decides.
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        result.completeExceptionally(CheckpointException.unknownOutcome(epoch));
+        try {
+            result.join();
+        } catch (CompletionException e) {
+            // A new exception has the stack of the caller.
+            throw e.getCause() instanceof CheckpointException cause
+                    ? new CheckpointException(cause.reason(), cause.detail())
+                    : e;
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> writeCheckpointsAsync(Epoch epoch, Map<String, String> values) {
+        // Stages that the application adds must not run on the event loop.
+        return submit(epoch, values).whenCompleteAsync((confirmed, failure) -> {}, writeResults);
+    }
+
+    private CompletableFuture<Void> submit(Epoch epoch, Map<String, String> values) {
+        PendingWrite write = new PendingWrite(epoch, Map.copyOf(values), new CompletableFuture<>());
+        try {
+            Checkpoints unused = Checkpoints.NONE.with(write.values());
+        } catch (CheckpointException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        pendingWrites.add(write);
+        if (holds(epoch)) {
+            eventLoop.execute(() -> apply(now -> stateMachine.write(now, write)));
+        } else {
+            endWrite(write, Optional.of(CheckpointException.notPrimary(epoch)));
+        }
+        return write.result();
+    }
+
+    private void endWrite(PendingWrite write, Optional<CheckpointException> failure) {
+        pendingWrites.remove(write);
+        failure.ifPresentOrElse(
+                write.result()::completeExceptionally, () -> write.result().complete(null));
+    }
+
+    private boolean holds(Epoch epoch) {
+        return lease().filter(lease -> lease.epoch().equals(epoch)).isPresent();
     }
 
     @Override
@@ -407,9 +493,20 @@ final class DefaultMembership implements Membership, ResponseHandler {
             listenerNotifier.notifyPrimary(resumeApplication.epoch());
             taskRunners.forEach(runner -> runner.resume(resumeApplication.epoch()));
         } else if (effect instanceof Effect.Superseded superseded) {
+            isLeaving = true;
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceRun, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
+        } else if (effect instanceof Effect.Rejected rejected) {
+            listenerNotifier.notifyRejected(rejected.message());
+            LOG.log(
+                    Level.ERROR,
+                    "{0} can never be accepted, and no longer checks in: {1}",
+                    instanceRun,
+                    rejected.message());
+        } else if (effect instanceof Effect.WriteEnded writeEnded) {
+            endWrite(writeEnded.write(), writeEnded.failure());
         } else if (effect instanceof Effect.Ended) {
+            pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
             wake.ifPresent(timer -> timer.cancel(false));
             onEnded.accept(this);
             termination.complete(null);

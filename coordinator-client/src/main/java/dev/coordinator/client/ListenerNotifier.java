@@ -29,7 +29,9 @@ final class ListenerNotifier {
     private Optional<Epoch> target = Optional.empty();
     private Optional<Epoch> notified = Optional.empty();
     private StandbyReason reason = StandbyReason.EPOCH_ENDED;
-    private Optional<Successor> successor = Optional.empty();
+    /** Call that follows those for the lease. */
+    private Optional<Runnable> last = Optional.empty();
+
     private List<CompletableFuture<Void>> stops = new ArrayList<>();
     private Optional<Thread> callbackThread = Optional.empty();
     private boolean scheduled;
@@ -60,7 +62,12 @@ final class ListenerNotifier {
     }
 
     synchronized void notifySuperseded(Successor by) {
-        successor = Optional.of(by);
+        last = Optional.of(() -> listener.onSuperseded(by));
+        schedule();
+    }
+
+    synchronized void notifyRejected(String message) {
+        last = Optional.of(() -> listener.onRejected(message));
         schedule();
     }
 
@@ -132,8 +139,8 @@ final class ListenerNotifier {
                 return Optional.of(() -> listener.onPrimary(epoch));
             }
         }
-        Optional<Runnable> last = successor.map(by -> () -> listener.onSuperseded(by));
-        successor = Optional.empty();
-        return last;
+        Optional<Runnable> call = last;
+        last = Optional.empty();
+        return call;
     }
 }

@@ -1,5 +1,10 @@
 package dev.coordinator.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,24 +28,44 @@ import java.util.regex.Pattern;
  * @param address where the application can be reached; shown to others and not interpreted; at most 256 characters
  * @param priority instances with a higher priority are preferred as primary; -1000000 to 1000000
  * @param labels at most 16; keys of 1 to 63 characters of {@code [A-Za-z0-9._/-]}, values of at most 256 characters
+ * @param leaseTtl lease that the application wants for its pool, from 1 s to 3 h; zero: no wish. An operator's settings win
+ * @param spread whether the primaries of many pools spread over the instances; see {@link #effectivePriority()}. The
+ *     priority must then be from -999 to 999
  */
-public record Member(String pool, String instanceId, String address, int priority, Map<String, String> labels) {
+public record Member(
+        String pool,
+        String instanceId,
+        String address,
+        int priority,
+        Map<String, String> labels,
+        Duration leaseTtl,
+        boolean spread) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]([A-Za-z0-9._:/-]*[A-Za-z0-9._:-])?");
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9._/-]{1,63}");
     private static final int MAX_TEXT = 256;
+    private static final int SPREAD_RANGE = 1000;
 
     public Member {
         checkName("pool", pool, 253);
         checkName("instanceId", instanceId, 128);
         check(address.length() <= MAX_TEXT, "address", "at most 256 characters", address);
         check(Math.abs((long) priority) <= 1_000_000, "priority", "from -1000000 to 1000000", priority);
+        check(!spread || Math.abs(priority) < SPREAD_RANGE, "priority", "from -999 to 999 with spread", priority);
+        boolean isLease =
+                leaseTtl.compareTo(Duration.ofSeconds(1)) >= 0 && leaseTtl.compareTo(Duration.ofHours(3)) <= 0;
+        check(isLease || leaseTtl.isZero(), "leaseTtl", "from 1 s to 3 h", leaseTtl);
         check(labels.size() <= 16, "labels", "at most 16", labels.size());
         labels.forEach((key, value) -> {
             check(LABEL.matcher(key).matches(), "label", "named by 1 to 63 of [A-Za-z0-9._/-]", key);
             check(value.length() <= MAX_TEXT, "label " + key, "at most 256 characters", value);
         });
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+    }
+
+    /** Creates a member that states no lease, and doesn't spread. */
+    public Member(String pool, String instanceId, String address, int priority, Map<String, String> labels) {
+        this(pool, instanceId, address, priority, labels, Duration.ZERO, false);
     }
 
     /**
@@ -54,17 +79,17 @@ public record Member(String pool, String instanceId, String address, int priorit
 
     /** Returns a copy with another address. */
     public Member address(String newAddress) {
-        return new Member(pool, instanceId, newAddress, priority, labels);
+        return new Member(pool, instanceId, newAddress, priority, labels, leaseTtl, spread);
     }
 
     /** Returns a copy with another priority. */
     public Member priority(int newPriority) {
-        return new Member(pool, instanceId, address, newPriority, labels);
+        return new Member(pool, instanceId, address, newPriority, labels, leaseTtl, spread);
     }
 
     /** Returns a copy with these labels and no others. */
     public Member labels(Map<String, String> newLabels) {
-        return new Member(pool, instanceId, address, priority, newLabels);
+        return new Member(pool, instanceId, address, priority, newLabels, leaseTtl, spread);
     }
 
     /** Returns a copy with one more label, or with another value of a label. */
@@ -72,6 +97,36 @@ public record Member(String pool, String instanceId, String address, int priorit
         Map<String, String> more = new TreeMap<>(labels);
         more.put(key, value);
         return labels(more);
+    }
+
+    /** Returns a copy that states another lease for its pool. */
+    public Member leaseTtl(Duration newLeaseTtl) {
+        return new Member(pool, instanceId, address, priority, labels, newLeaseTtl, spread);
+    }
+
+    /** Returns a copy that spreads, or doesn't. */
+    public Member spread(boolean newSpread) {
+        return new Member(pool, instanceId, address, priority, labels, leaseTtl, newSpread);
+    }
+
+    /** Returns the same instance as a member of another pool. */
+    public Member inPool(String otherPool) {
+        return new Member(otherPool, instanceId, address, priority, labels, leaseTtl, spread);
+    }
+
+    /**
+     * Returns the priority that the cluster receives. With {@code spread}, that is {@code 1000 * priority - hash % 1000}.
+     * The hash is the first four bytes of the SHA-256 of pool, a space and instance id, as an unsigned big-endian number.
+     * So each pool prefers another instance, and a higher priority still wins.
+     */
+    public int effectivePriority() {
+        if (!spread) {
+            return priority;
+        }
+        byte[] hash =
+                Hashing.sha256().hashString(pool + " " + instanceId, UTF_8).asBytes();
+        return priority * SPREAD_RANGE
+                - Integer.remainderUnsigned(ByteBuffer.wrap(hash).getInt(), SPREAD_RANGE);
     }
 
     boolean isSameInstanceAs(Member other) {

@@ -1,8 +1,10 @@
 package dev.coordinator.client;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -12,7 +14,7 @@ import java.util.function.Consumer;
  * #whilePrimary}, or join with a {@link PrimaryListener}. For writes to a database or another shared resource, send the
  * {@link #fencingToken()} along and have the resource reject lower ones.
  *
- * <p>Thread-safe. Only {@link #close()} blocks.
+ * <p>Thread-safe. Only {@link #writeCheckpoints} and {@link #close()} block.
  */
 public interface Membership extends AutoCloseable {
 
@@ -77,6 +79,47 @@ public interface Membership extends AutoCloseable {
 
     /** Returns the epoch and the remaining time of the lease; empty unless {@link #isPrimary()}. */
     Optional<Lease> lease();
+
+    /**
+     * Returns the checkpoints of the pool: those that came with the grant of this epoch, changed by its confirmed writes
+     * and by operators. They are known before the work of the epoch starts. Needs no network.
+     *
+     * <p>The default, for other implementations than the client's, has none.
+     *
+     * @throws CheckpointException if this isn't the latest epoch that this membership has held
+     */
+    default Checkpoints checkpoints(Epoch epoch) {
+        return Checkpoints.NONE;
+    }
+
+    /**
+     * Writes checkpoints for the next primary, all or none, and returns when the cluster has committed them.
+     *
+     * <pre>{@code
+     * membership.writeCheckpoints(epoch, Map.of("offset", "42"));
+     * }</pre>
+     *
+     * <p>Waits until the lease ends at most, and ignores interrupts, so a task can write while it stops. Writes are applied
+     * in the order of their calls. A failed write affects neither later writes nor the lease.
+     *
+     * @param epoch of the work that writes
+     * @param values by names of 1 to 128 characters of {@code [A-Za-z0-9._:/-]}. An empty value removes its name; other
+     *     names keep their values. See {@link Checkpoints} for the limits
+     * @throws CheckpointException if the write wasn't confirmed
+     */
+    default void writeCheckpoints(Epoch epoch, Map<String, String> values) {
+        throw new CheckpointException(CheckpointException.Reason.REJECTED, "this membership has no checkpoints");
+    }
+
+    /**
+     * Like {@link #writeCheckpoints}, but returns at once. A release of the lease, also by {@link #close()}, waits for the
+     * writes that were made before the application stopped.
+     *
+     * @return fails with a {@link CheckpointException} if the write wasn't confirmed
+     */
+    default CompletableFuture<Void> writeCheckpointsAsync(Epoch epoch, Map<String, String> values) {
+        return CompletableFuture.runAsync(() -> writeCheckpoints(epoch, values), Runnable::run);
+    }
 
     /** Returns the primary of the pool, as the last response showed it. It may have changed since. */
     Optional<KnownPrimary> primary();
@@ -184,7 +227,7 @@ public interface Membership extends AutoCloseable {
     void electable();
 
     /**
-     * Changes the address, priority or labels of this instance:
+     * Changes the attributes of this instance, such as its address, priority or labels:
      *
      * <pre>{@code
      * membership.update(membership.member().priority(10));

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Request of a membership to the cluster. Each has its own sequence number. */
 sealed interface MembershipRequest {
@@ -20,7 +21,8 @@ sealed interface MembershipRequest {
             LeaseReport leaseReport,
             long handle,
             long nonce,
-            List<Long> supersedes)
+            List<Long> supersedes,
+            Optional<CheckpointQueue.PendingWrite> write)
             implements MembershipRequest {}
 
     record LeaveMessage(long seq) implements MembershipRequest {}

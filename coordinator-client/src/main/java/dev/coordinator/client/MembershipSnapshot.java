@@ -6,10 +6,14 @@ import java.util.Optional;
 
 /** Snapshot of a membership that any thread may read. Always replaced as a whole. */
 record MembershipSnapshot(
-        Optional<LocalLease.HeldLease> held, MemberStatus status, boolean registered, SignedToken signedToken) {
+        Optional<LocalLease.HeldLease> held,
+        MemberStatus status,
+        boolean registered,
+        SignedToken signedToken,
+        EpochCheckpoints checkpoints) {
 
-    static final MembershipSnapshot INITIAL =
-            new MembershipSnapshot(Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE);
+    static final MembershipSnapshot INITIAL = new MembershipSnapshot(
+            Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE, EpochCheckpoints.NONE);
 
     /** Returns the lease if it has not ended at this time. */
     Optional<LocalLease.HeldLease> heldAt(LeaseTime now) {
@@ -21,6 +25,20 @@ record MembershipSnapshot(
         return heldAt(now)
                 .filter(holding -> holding.epoch().equals(epoch) && holding.intent() == LocalLease.Intent.STAY)
                 .isPresent();
+    }
+
+    /** Checkpoints of the pool, as the latest epoch that was held knows them. */
+    record EpochCheckpoints(long epoch, Checkpoints known) {
+
+        static final EpochCheckpoints NONE = new EpochCheckpoints(0, Checkpoints.NONE);
+
+        static EpochCheckpoints of(CheckInResponse response) {
+            return new EpochCheckpoints(
+                    response.getEpoch(),
+                    new Checkpoints(
+                            response.getCheckpoints().getValuesMap(),
+                            response.getCheckpoints().getMayBeOld()));
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import com.google.common.collect.Comparators;
+import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.HeldLease;
@@ -9,6 +10,7 @@ import dev.coordinator.client.LocalLease.NotHeld;
 import dev.coordinator.client.LocalLease.Stopped;
 import dev.coordinator.client.LocalLease.Stopping;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
+import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.MembershipSnapshot.SignedToken;
 import dev.coordinator.client.MembershipStateMachine.InFlightRequests.SentRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
  * <li>An epoch that has ended never returns.
  * <li>No request is sent between the end of a lease and the moment when the application has stopped, and none after the
  * membership has ended.
+ * <li>Checkpoints are written only in the epoch that is held, and before the lease is released.
  * </ul>
  */
 final class MembershipStateMachine {
@@ -42,11 +45,14 @@ final class MembershipStateMachine {
     private static final Duration REJECTED_RETRY_DELAY = Duration.ofSeconds(30);
     private static final Duration MIN_REST = Duration.ofSeconds(1);
     private static final Duration MAX_REST = Duration.ofSeconds(15);
+    /** Their pauses add up to some seconds, in which the nodes can elect a leader. */
+    private static final int MAX_SUPERSEDED_LEAVES = 7;
 
     private final BackoffPolicy backoffPolicy;
     private final InFlightRequests inFlightRequests = new InFlightRequests();
     private final CheckInSchedule checkInSchedule = new CheckInSchedule();
     private final List<Effect> effects = new ArrayList<>();
+    private final CheckpointQueue writes = new CheckpointQueue(effects::add);
     private final IncarnationProof proof;
     private final ProgressDeadline progressDeadline = new ProgressDeadline();
 
@@ -66,6 +72,13 @@ final class MembershipStateMachine {
     private long highestEpoch;
     private long stopCount;
     private MemberStatus status = MemberStatus.UNKNOWN;
+    private EpochCheckpoints checkpoints = EpochCheckpoints.NONE;
+    /** The application has stopped, and the lease is kept until its writes have their results. */
+    private boolean stopsAfterWrites;
+    /** The cluster can never accept the reported state. Nothing is sent until it changes. */
+    private boolean invalid;
+
+    private boolean superseded;
     private boolean leaving;
     private boolean ended;
 
@@ -79,7 +92,7 @@ final class MembershipStateMachine {
 
     List<Effect> start(LeaseTime now) {
         sendRequest(now);
-        return takeEffects();
+        return takeEffects(now);
     }
 
     List<Effect> tick(LeaseTime now) {
@@ -99,7 +112,7 @@ final class MembershipStateMachine {
         if (!ended && checkInSchedule.isDue(now)) {
             sendRequest(now);
         }
-        return takeEffects();
+        return takeEffects(now);
     }
 
     List<Effect> handleResponse(LeaseTime now, long seq, CheckInResponse response) {
@@ -113,24 +126,29 @@ final class MembershipStateMachine {
                 retryLater(now, Duration.ZERO);
             }
         }
-        return takeEffects();
+        return takeEffects(now);
     }
 
     List<Effect> handleFailure(LeaseTime now, long seq, RequestFailure requestFailure) {
         expireLease(now);
         Optional<SentRequest> attempt = inFlightRequests.remove(seq);
         if (!ended && attempt.isPresent() && inFlightRequests.isLatest(seq) && checkInSchedule.isWaiting()) {
-            status = status.withFailure(requestFailure.message());
-            applyFailure(now, attempt.get(), requestFailure);
+            if (requestFailure instanceof RequestFailure.PermanentRejection && writes.isCarriedBy(seq)) {
+                writes.checkInRejected(requestFailure.message());
+                sendRequest(now);
+            } else {
+                status = status.withFailure(requestFailure.message());
+                applyFailure(now, attempt.get(), requestFailure);
+            }
         }
-        return takeEffects();
+        return takeEffects(now);
     }
 
     /** The cluster requests a check-in now. That grants nothing (S3). */
     List<Effect> handleNudge(LeaseTime now) {
         expireLease(now);
         sendRequestSoon(now);
-        return takeEffects();
+        return takeEffects(now);
     }
 
     /** The connection was replaced. The new node knows no handle, and doesn't know yet that it serves this instance. */
@@ -139,14 +157,28 @@ final class MembershipStateMachine {
         handle = 0;
         checkInSchedule.noLaterThan(
                 now.after(spread(now).orElseGet(() -> backoffPolicy.jitter(checkInSchedule.interval()))));
-        return takeEffects();
+        return takeEffects(now);
     }
 
     List<Effect> updateReportedState(LeaseTime now, ReportedState newReportedState) {
         expireLease(now);
         declaredState = newReportedState;
         reportChanges(now);
-        return takeEffects();
+        return takeEffects(now);
+    }
+
+    List<Effect> write(LeaseTime now, PendingWrite write) {
+        expireLease(now);
+        if (localLease instanceof HeldLease held && held.epoch().equals(write.epoch()) && !stopsAfterWrites) {
+            writes.add(write);
+        } else {
+            writes.fail(write, CheckpointException.notPrimary(write.epoch()));
+        }
+        return takeEffects(now);
+    }
+
+    boolean carriesWrite(long seq) {
+        return writes.isCarriedBy(seq);
     }
 
     /** A task that holds the lease only while it runs has ended. */
@@ -163,7 +195,7 @@ final class MembershipStateMachine {
                 reportChanges(now);
             }
         }
-        return takeEffects();
+        return takeEffects(now);
     }
 
     /** Returns the deadline for the progress of the work. Any thread may use it. */
@@ -186,6 +218,7 @@ final class MembershipStateMachine {
                 declaredState.unelectableReason().or(this::restReason));
         if (!newReportedState.equals(reportedState)) {
             reportedState = newReportedState;
+            invalid = false;
             version++;
             signedToken = signedToken.forAudience(reportedState.audience(), version);
             if (reportedState.isUnelectable() && localLease instanceof HeldLease) {
@@ -201,7 +234,7 @@ final class MembershipStateMachine {
     List<Effect> release(LeaseTime now) {
         expireLease(now);
         requestStop(Intent.RELEASE, StandbyReason.RELEASED);
-        return takeEffects();
+        return takeEffects(now);
     }
 
     /**
@@ -210,14 +243,26 @@ final class MembershipStateMachine {
      */
     List<Effect> applicationStopped(LeaseTime now, long stop) {
         expireLease(now);
-        if (stop == stopCount && localLease instanceof HeldLease held && held.intent() != Intent.STAY) {
-            localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
-            reportStop(now);
-        } else if (stop == stopCount && localLease instanceof Stopping stopping) {
-            localLease = new Stopped(stopping.epoch(), false);
+        if (stop == stopCount) {
+            stopsAfterWrites = localLease instanceof Stopping
+                    || (localLease instanceof HeldLease held && held.intent() != Intent.STAY);
+        }
+        return takeEffects(now);
+    }
+
+    /** Sends the next write, or reports a stop that no write delays any more. */
+    private void continueWrites(LeaseTime now) {
+        if (writes.isDue()) {
+            sendRequest(now);
+        } else if (stopsAfterWrites && writes.isEmpty()) {
+            stopsAfterWrites = false;
+            if (localLease instanceof HeldLease held) {
+                localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
+            } else if (localLease instanceof Stopping stopping) {
+                localLease = new Stopped(stopping.epoch(), false);
+            }
             reportStop(now);
         }
-        return takeEffects();
     }
 
     private void reportStop(LeaseTime now) {
@@ -227,19 +272,21 @@ final class MembershipStateMachine {
 
     List<Effect> leave(LeaseTime now) {
         expireLease(now);
-        if (!leaving && !ended) {
+        if (invalid && !ended) {
+            terminate();
+        } else if (!leaving && !ended) {
             leaving = true;
             requestStop(Intent.STOP, StandbyReason.CLOSED);
             if (!(localLease instanceof HeldLease)) {
                 sendRequest(now);
             }
         }
-        return takeEffects();
+        return takeEffects(now);
     }
 
     List<Effect> leaveConfirmed(long seq) {
         if (!ended && inFlightRequests.complete(seq).isPresent()) {
-            terminate(MemberRole.CLOSED);
+            terminate();
         }
         return takeEffects();
     }
@@ -249,7 +296,7 @@ final class MembershipStateMachine {
         if (!ended) {
             effects.removeIf(Effect.Send.class::isInstance);
             endLease(reason);
-            terminate(MemberRole.CLOSED);
+            terminate();
         }
         return takeEffects();
     }
@@ -260,8 +307,10 @@ final class MembershipStateMachine {
                         Optional.of(held),
                         status.withRole(held.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING),
                         proof.isRegistered(),
-                        signedToken)
-                : new MembershipSnapshot(Optional.empty(), statusWithoutLease(), proof.isRegistered(), signedToken);
+                        signedToken,
+                        checkpoints)
+                : new MembershipSnapshot(
+                        Optional.empty(), statusWithoutLease(), proof.isRegistered(), signedToken, checkpoints);
     }
 
     /** The last response may still name this instance, whose lease has ended since. */
@@ -273,7 +322,7 @@ final class MembershipStateMachine {
     }
 
     ClockDeadline nextWake() {
-        if (ended || localLease instanceof Stopping) {
+        if (ended || invalid || localLease instanceof Stopping) {
             return ClockDeadline.NEVER;
         }
         ClockDeadline next = checkInSchedule.next().orEarlier(workDeadline());
@@ -282,13 +331,14 @@ final class MembershipStateMachine {
 
     private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
         storeResponse(attempt, response);
+        writes.responseReceived(response);
         if (inFlightRequests.isLatest(attempt.seq())) {
             checkInSchedule.responseReceived(now, ResponseValidator.checkInDelay(response));
         }
         switch (response.getRole()) {
             case ROLE_PRIMARY, ROLE_DRAINING -> applyPrimary(now, attempt, response);
             case ROLE_STANDBY, ROLE_UNELECTABLE -> applyStandby(now, attempt);
-            case ROLE_SUPERSEDED -> applySuperseded(response);
+            case ROLE_SUPERSEDED -> applySuperseded(now, response);
             case ROLE_UNSPECIFIED, UNRECOGNIZED -> {
                 // A role of a later release: it grants nothing, and a lease that is held expires.
             }
@@ -315,6 +365,9 @@ final class MembershipStateMachine {
         ClockDeadline end = attempt.startedAt().after(valid);
         if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
             localLease = held.extendedTo(end);
+            if (response.hasCheckpoints()) {
+                checkpoints = EpochCheckpoints.of(response);
+            }
             if (ResponseValidator.requestsStepDown(response)) {
                 requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
             } else {
@@ -328,6 +381,7 @@ final class MembershipStateMachine {
         } else if (!now.isPast(end)) {
             endLease(StandbyReason.EPOCH_ENDED);
             progressDeadline.restart(now);
+            checkpoints = EpochCheckpoints.of(response);
             startLease(epoch, end);
         } else if (!valid.isZero()) {
             checkInSchedule.expedite(now);
@@ -336,6 +390,7 @@ final class MembershipStateMachine {
 
     private void startLease(Epoch epoch, ClockDeadline end) {
         highestEpoch = epoch.number();
+        stopsAfterWrites = false;
         localLease = new HeldLease(epoch, end, Intent.STAY);
         effects.add(new Effect.StartApplication(epoch));
     }
@@ -371,10 +426,14 @@ final class MembershipStateMachine {
         }
     }
 
-    private void applySuperseded(CheckInResponse response) {
+    /** Leaves when the application has stopped, so that the next run needn't wait for the end of this run's lease. */
+    private void applySuperseded(LeaseTime now, CheckInResponse response) {
+        superseded = true;
+        leaving = true;
+        inFlightRequests.clear();
         endLease(StandbyReason.SUPERSEDED);
         effects.add(new Effect.Superseded(ResponseValidator.successor(response)));
-        terminate(MemberRole.SUPERSEDED);
+        sendRequest(now);
     }
 
     private void applyFailure(LeaseTime now, SentRequest attempt, RequestFailure requestFailure) {
@@ -385,7 +444,14 @@ final class MembershipStateMachine {
                 && attempt.leaseReport().voidsEarlierResponses()
                 && (requestFailure instanceof RequestFailure.PermanentRejection
                         || (requestFailure instanceof RequestFailure.Unreachable && !proof.isRegistered()))) {
-            terminate(MemberRole.CLOSED); // There is nothing to leave.
+            terminate(); // There is nothing to leave.
+        } else if (requestFailure instanceof RequestFailure.PermanentRejection rejection
+                && rejection.invalidField()
+                && !proof.isRegistered()
+                && attempt.version() == version) {
+            invalid = true;
+            checkInSchedule.requestFailed(ClockDeadline.NEVER);
+            effects.add(new Effect.Rejected(rejection.message()));
         } else if (requestFailure instanceof RequestFailure.PermanentRejection) {
             retryLater(now, REJECTED_RETRY_DELAY);
             effects.add(new Effect.SwitchEndpoint(false));
@@ -447,6 +513,7 @@ final class MembershipStateMachine {
     private void endLease(StandbyReason reason) {
         if (localLease instanceof HeldLease held) {
             localLease = new Stopping(held.epoch());
+            writes.leaseEnded(held.epoch());
             if (held.intent() == Intent.STAY) {
                 stopApplication(held.epoch(), reason);
             }
@@ -471,14 +538,15 @@ final class MembershipStateMachine {
         boolean mayResume = !leaving && !reportedState.isUnelectable();
         if (mayResume && localLease instanceof HeldLease held && held.intent() == Intent.STOP) {
             localLease = held.withIntent(Intent.STAY);
+            stopsAfterWrites = false;
             progressDeadline.restart(now);
             effects.add(new Effect.ResumeApplication(held.epoch()));
         }
     }
 
-    private void terminate(MemberRole role) {
+    private void terminate() {
         ended = true;
-        status = status.withRole(role);
+        status = status.withRole(superseded ? MemberRole.SUPERSEDED : MemberRole.CLOSED);
         effects.add(new Effect.Ended());
     }
 
@@ -490,7 +558,11 @@ final class MembershipStateMachine {
     }
 
     private void sendRequest(LeaseTime now) {
-        if (ended || localLease instanceof Stopping) {
+        if (ended || invalid || localLease instanceof Stopping) {
+            return;
+        }
+        if (superseded && checkInSchedule.failures() >= MAX_SUPERSEDED_LEAVES) {
+            terminate();
             return;
         }
         LeaseReport leaseReport = localLease.report();
@@ -508,7 +580,8 @@ final class MembershipStateMachine {
                                 leaseReport,
                                 validHandle,
                                 proof.nonce(),
-                                proof.supersedes())));
+                                proof.supersedes(),
+                                writes.attachTo(attempt.seq()))));
     }
 
     private Duration attemptTimeout(LeaseTime now) {
@@ -516,6 +589,11 @@ final class MembershipStateMachine {
                 ? backoffPolicy.holderAttemptTimeout(
                         checkInSchedule.failures(), checkInSchedule.interval(), now.remainingUntil(held.end()))
                 : backoffPolicy.attemptTimeout(checkInSchedule.failures(), checkInSchedule.interval());
+    }
+
+    private List<Effect> takeEffects(LeaseTime now) {
+        continueWrites(now);
+        return takeEffects();
     }
 
     private List<Effect> takeEffects() {
@@ -568,6 +646,10 @@ final class MembershipStateMachine {
             return Optional.ofNullable(inFlight.remove(seq));
         }
 
+        void clear() {
+            inFlight.clear();
+        }
+
         boolean isLatest(long seq) {
             return seq == latest;
         }
@@ -612,6 +694,12 @@ final class MembershipStateMachine {
 
         /** Notifies the application that another run has replaced this one. */
         record Superseded(Successor successor) implements Effect {}
+
+        /** Notifies the application that the cluster can never accept what this instance reports. */
+        record Rejected(String message) implements Effect {}
+
+        /** Completes a write of checkpoints, which is confirmed if there is no failure. */
+        record WriteEnded(PendingWrite write, Optional<CheckpointException> failure) implements Effect {}
 
         /** The membership has ended; no action follows. */
         record Ended() implements Effect {}

@@ -33,4 +33,12 @@ public interface PrimaryListener {
      * has ended permanently. A restarted process joins as a new run.
      */
     default void onSuperseded(Successor successor) {}
+
+    /**
+     * Called when the cluster can never accept this instance, because a value is invalid. The client doesn't check in
+     * again until the application changes what it reports.
+     *
+     * @param message names the field, its limit and the value
+     */
+    default void onRejected(String message) {}
 }

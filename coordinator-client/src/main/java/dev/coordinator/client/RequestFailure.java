@@ -25,8 +25,17 @@ sealed interface RequestFailure {
     /** The cluster doesn't know the handle: the next request must report the state in full. */
     record UnknownHandle(String message) implements RequestFailure {}
 
-    /** The request was rejected, and will be rejected again until something is changed. */
-    record PermanentRejection(String message) implements RequestFailure {}
+    /**
+     * The request was rejected, and will be rejected again until something is changed.
+     *
+     * @param invalidField whether only a change of the request itself can help
+     */
+    record PermanentRejection(String message, boolean invalidField) implements RequestFailure {
+
+        PermanentRejection(String message) {
+            this(message, false);
+        }
+    }
 
     /** Describes in one line why a node can't be reached: "Connection refused: n1/10.0.0.1:7400". */
     static String describe(Throwable error) {
@@ -66,7 +75,7 @@ sealed interface RequestFailure {
             case NOT_FOUND ->
                 reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new PermanentRejection(message);
             case FAILED_PRECONDITION -> reason.equals("STALE_SEQUENCE") ? retryLater : new PermanentRejection(message);
-            default -> new PermanentRejection(message);
+            default -> new PermanentRejection(message, reason.equals("INVALID_FIELD"));
         };
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
@@ -28,6 +29,7 @@ final class RequestProtoMapper {
         boolean isRenewal = checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
+                && checkIn.write().isEmpty()
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
         return isRenewal
                 ? request.setRenewal(renewal(checkIn)).build()
@@ -46,12 +48,17 @@ final class RequestProtoMapper {
                 .setNonce(checkIn.nonce())
                 .setElectable(reportedState.unelectableReason().isEmpty())
                 .setUnelectableReason(reportedState.unelectableReason().orElse(""))
-                .setPriority(member.priority())
+                .setPriority(member.effectivePriority())
+                .setLeaseTtlMs(member.leaseTtl().toMillis())
                 .setAddress(member.address())
                 .putAllLabels(member.labels())
                 .setFencingAudience(reportedState.audience())
                 .setRelease(checkIn.leaseReport() instanceof LeaseReport.Released);
         holdingEpoch(checkIn.leaseReport()).ifPresent(request::setHoldingEpoch);
+        checkIn.write()
+                .ifPresent(write -> request.setCheckpointWrite(CheckpointWrite.newBuilder()
+                        .setEpoch(write.epoch().number())
+                        .putAllValues(write.values())));
         return request.build();
     }
 

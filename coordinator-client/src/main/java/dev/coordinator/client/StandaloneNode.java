@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.client.internal.SimulatedClient.Network;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointOutcome;
+import dev.coordinator.v1.CheckpointWriteResult;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
@@ -27,6 +29,8 @@ final class StandaloneNode implements Network {
 
     /** Latest epoch of each pool. */
     private final Map<String, Long> epochs = new HashMap<>();
+
+    private final Map<String, Checkpoints> checkpoints = new HashMap<>();
 
     @Override
     public Call open(String method, Responses responses) {
@@ -66,6 +70,10 @@ final class StandaloneNode implements Network {
                     .setNextCheckInMs(PAUSE_AFTER_RELEASE.toMillis());
         }
         long epoch = holds ? request.getHoldingEpoch() : epochs.merge(request.getPool(), 1L, Long::sum);
+        if (request.hasCheckpointWrite()) {
+            response.setCheckpointWrite(write(request));
+        }
+        response.getCheckpointsBuilder().putAllValues(checkpointsOf(request).values());
         return response.setRole(Role.ROLE_PRIMARY)
                 .setReason(holds ? RoleReason.ROLE_REASON_RENEWED : RoleReason.ROLE_REASON_GRANTED)
                 .setEpoch(epoch)
@@ -76,5 +84,22 @@ final class StandaloneNode implements Network {
                         .setAddress(request.getAddress())
                         .putAllLabels(request.getLabelsMap())
                         .setConfirmed(true));
+    }
+
+    private CheckpointWriteResult.Builder write(CheckInRequest request) {
+        CheckpointWriteResult.Builder result = CheckpointWriteResult.newBuilder();
+        try {
+            checkpoints.put(
+                    request.getPool(),
+                    checkpointsOf(request).with(request.getCheckpointWrite().getValuesMap()));
+            return result.setOutcome(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
+        } catch (CheckpointException e) { // The client has checked everything but the total size.
+            return result.setOutcome(CheckpointOutcome.CHECKPOINT_OUTCOME_TOO_LARGE)
+                    .setMessage(e.detail());
+        }
+    }
+
+    private Checkpoints checkpointsOf(CheckInRequest request) {
+        return checkpoints.getOrDefault(request.getPool(), Checkpoints.NONE);
     }
 }

@@ -73,6 +73,7 @@ final class DefaultMembershipTest {
                                 }),
                         new BackoffPolicy(Duration.ofSeconds(5), random),
                         Runnable::run,
+                        Runnable::run,
                         Thread::new,
                         Duration.ofSeconds(1),
                         ended -> reported.add(ended.termination().isDone())));

@@ -344,9 +344,12 @@ final class MembershipStateMachineTest {
         it.pass(Duration.ofMinutes(5));
 
         assertThat(it.isPrimary()).isFalse();
+        assertThat(it.ended).isTrue();
         assertThat(it.stops).containsExactly(StandbyReason.SUPERSEDED);
         assertThat(it.successors).containsExactly(new dev.coordinator.client.Successor(5, "b:1"));
-        assertThat(it.sent).hasSize(sentBefore);
+        assertThat(it.sent.subList(sentBefore, it.sent.size()))
+                .isNotEmpty()
+                .allMatch(MembershipRequest.LeaveMessage.class::isInstance);
         assertThat(it.status().role()).isEqualTo(MemberRole.SUPERSEDED);
     }
 }

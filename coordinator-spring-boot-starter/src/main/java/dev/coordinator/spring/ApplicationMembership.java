@@ -69,10 +69,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     /** Returns a membership of the same instance in another pool. It runs methods only: no beans, and no events. */
     ApplicationMembership inPool(String name) {
         return new ApplicationMembership(
-                () -> {
-                    Member self = member.get();
-                    return new Member(name, self.instanceId(), self.address(), self.priority(), self.labels());
-                },
+                () -> member.get().inPool(name),
                 pool,
                 stopTimeout,
                 new StaticListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),

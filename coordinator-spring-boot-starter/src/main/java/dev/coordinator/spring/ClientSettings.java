@@ -87,7 +87,9 @@ final class ClientSettings {
         Member member = check("coordinator.instance-id", () -> Member.of(pool, instanceId));
         Member withAddress = check("coordinator.address", () -> member.address(address));
         Member withPriority = check("coordinator.priority", () -> withAddress.priority(properties.priority()));
-        return check("coordinator.labels", () -> withPriority.labels(properties.labels()));
+        Member withSpread = check("coordinator.priority", () -> withPriority.spread(properties.spread()));
+        Member withLease = check("coordinator.lease-ttl", () -> withSpread.leaseTtl(properties.leaseTtl()));
+        return check("coordinator.labels", () -> withLease.labels(properties.labels()));
     }
 
     private static Optional<String> text(String setting) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -21,6 +22,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param attemptTimeout How long to wait for a response before trying another node, 100 ms to 1 h.
  * @param tokenFile File with the token that authenticates this client.
  * @param tls Encryption of the connection.
+ * @param leaseTtl Lease that the application wants for its pools, 1 s to 3 h. An operator's settings win.
+ * @param spread Whether each pool prefers another instance, so that primaries spread. A higher priority still wins, and
+ *     must be from -999 to 999.
  */
 @ConfigurationProperties(prefix = "coordinator", ignoreUnknownFields = false)
 public record CoordinatorProperties(
@@ -34,7 +38,41 @@ public record CoordinatorProperties(
         @DefaultValue("10s") Duration stopTimeout,
         @DefaultValue("5s") Duration attemptTimeout,
         @DefaultValue("") String tokenFile,
-        @DefaultValue Tls tls) {
+        @DefaultValue Tls tls,
+        @DefaultValue("0s") Duration leaseTtl,
+        @DefaultValue("false") boolean spread) {
+
+    @ConstructorBinding
+    public CoordinatorProperties {}
+
+    /** Creates settings that state no lease, and don't spread. */
+    public CoordinatorProperties(
+            boolean enabled,
+            List<String> endpoints,
+            String pool,
+            String instanceId,
+            String address,
+            int priority,
+            Map<String, String> labels,
+            Duration stopTimeout,
+            Duration attemptTimeout,
+            String tokenFile,
+            Tls tls) {
+        this(
+                enabled,
+                endpoints,
+                pool,
+                instanceId,
+                address,
+                priority,
+                labels,
+                stopTimeout,
+                attemptTimeout,
+                tokenFile,
+                tls,
+                Duration.ZERO,
+                false);
+    }
 
     /**
      * Files in PEM format, read again for each new connection.

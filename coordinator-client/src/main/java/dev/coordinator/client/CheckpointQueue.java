@@ -1,0 +1,130 @@
+package dev.coordinator.client;
+
+import dev.coordinator.client.CheckpointException.Reason;
+import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.v1.CheckInResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Queue of the writes of checkpoints that wait for their result, all of the epoch that is held.
+ *
+ * <p>Every check-in carries the first write until its result is known, and only then the next one. Each check-in has a
+ * higher sequence number, so a late attempt never overwrites a later write.
+ */
+final class CheckpointQueue {
+
+    private static final int MAX_WAITING = 1000;
+
+    private final Deque<PendingWrite> writes = new ArrayDeque<>();
+    private final Consumer<Effect> effects;
+    /** First and latest check-in that carried the first write; 0 if none did. */
+    private long firstSeq;
+
+    private long latestSeq;
+    /** A check-in was rejected with its write. The lease is renewed before the next write can cause that again. */
+    private boolean renewsFirst;
+
+    /** @param result completed by the receiver of {@link Effect.WriteEnded} */
+    record PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {}
+
+    CheckpointQueue(Consumer<Effect> effects) {
+        this.effects = effects;
+    }
+
+    void add(PendingWrite write) {
+        if (writes.size() < MAX_WAITING) {
+            writes.add(write);
+        } else {
+            fail(write, new CheckpointException(Reason.REJECTED, MAX_WAITING + " writes are waiting already"));
+        }
+    }
+
+    boolean isEmpty() {
+        return writes.isEmpty();
+    }
+
+    /** Whether a write waits for its first check-in. */
+    boolean isDue() {
+        return !writes.isEmpty() && firstSeq == 0 && !renewsFirst;
+    }
+
+    /** Returns the write that a new check-in carries. */
+    Optional<PendingWrite> attachTo(long seq) {
+        if (writes.isEmpty() || renewsFirst) {
+            return Optional.empty();
+        }
+        firstSeq = firstSeq == 0 ? seq : firstSeq;
+        latestSeq = seq;
+        return Optional.of(writes.element());
+    }
+
+    boolean isCarriedBy(long seq) {
+        return firstSeq != 0 && seq >= firstSeq;
+    }
+
+    void responseReceived(CheckInResponse response) {
+        renewsFirst = false;
+        if (isCarriedBy(response.getSeq())) {
+            Optional<CheckpointException> failure = failure(response);
+            // After a rejection, a later attempt that is under way may still succeed.
+            if (failure.isEmpty() || response.getSeq() == latestSeq) {
+                endFirst(failure);
+            }
+        }
+    }
+
+    /** The latest check-in, which carried a write, was rejected as a whole. */
+    void checkInRejected(String message) {
+        renewsFirst = true;
+        endFirst(Optional.of(
+                new CheckpointException(firstSeq == latestSeq ? Reason.REJECTED : Reason.OUTCOME_UNKNOWN, message)));
+    }
+
+    void leaseEnded(Epoch epoch) {
+        while (!writes.isEmpty()) {
+            endFirst(Optional.of(
+                    firstSeq == 0 ? CheckpointException.notPrimary(epoch) : CheckpointException.unknownOutcome(epoch)));
+        }
+    }
+
+    void fail(PendingWrite write, CheckpointException failure) {
+        effects.accept(new Effect.WriteEnded(write, Optional.of(failure)));
+    }
+
+    private Optional<CheckpointException> failure(CheckInResponse response) {
+        Epoch epoch = writes.element().epoch();
+        String message = response.getCheckpointWrite().getMessage();
+        // An earlier attempt may have been applied while the epoch lasted.
+        Optional<CheckpointException> ended = Optional.of(
+                firstSeq == latestSeq
+                        ? CheckpointException.notPrimary(epoch)
+                        : CheckpointException.unknownOutcome(epoch));
+        return switch (response.getCheckpointWrite().getOutcome()) {
+            case CHECKPOINT_OUTCOME_CONFIRMED -> Optional.empty();
+            case CHECKPOINT_OUTCOME_NOT_HOLDER -> ended;
+            case CHECKPOINT_OUTCOME_INVALID -> failure(Reason.INVALID, message);
+            case CHECKPOINT_OUTCOME_TOO_LARGE -> failure(Reason.TOO_LARGE, message);
+            case CHECKPOINT_OUTCOME_CLUSTER_FULL -> failure(Reason.CLUSTER_FULL, message);
+            case CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED -> failure(Reason.UPGRADE_NOT_FINALIZED, message);
+            case CHECKPOINT_OUTCOME_UNSPECIFIED ->
+                response.getEpoch() == epoch.number()
+                        ? failure(Reason.NODE_TOO_OLD, "the node runs a release without checkpoints")
+                        : ended;
+            case UNRECOGNIZED -> failure(Reason.OUTCOME_UNKNOWN, message);
+        };
+    }
+
+    private static Optional<CheckpointException> failure(Reason reason, String message) {
+        return Optional.of(new CheckpointException(reason, message));
+    }
+
+    private void endFirst(Optional<CheckpointException> failure) {
+        firstSeq = 0;
+        effects.accept(new Effect.WriteEnded(writes.remove(), failure));
+    }
+}
