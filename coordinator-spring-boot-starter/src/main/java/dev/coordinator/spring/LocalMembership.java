@@ -125,8 +125,8 @@ final class LocalMembership implements Membership {
                     CheckpointException.Reason.NOT_PRIMARY, "this instance doesn't hold epoch " + epoch);
         }
         synchronized (writeLock) {
-checkpoints = checkpoints.with(values);
-}
+            checkpoints = checkpoints.with(values);
+        }
     }
 
     @Override
@@ -151,7 +151,8 @@ checkpoints = checkpoints.with(values);
             while (primary) {
                 long left = progressLimit.toNanos() - (System.nanoTime() - progressNanos);
                 if (left > 0) {
-                    TimeUnit.NANOSECONDS.sleep(Math.min(left, REST.toNanos())); // The limit may change, or the membership end.
+                    TimeUnit.NANOSECONDS.sleep(
+                            Math.min(left, REST.toNanos())); // The limit may change, or the membership end.
                 } else {
                     restartWork();
                 }

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.agent;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import dev.coordinator.cli.agent.RenewalCompressor.InstanceRef;
 import dev.coordinator.cli.agent.SharedSession.PendingRequest;
 import dev.coordinator.v1.Nudge;
@@ -27,7 +29,8 @@ final class LocalSessions implements SharedSession.SessionEventListener {
 
     private final EventLoop loop;
     private final Set<LocalSession> open = new HashSet<>();
-    private final Map<InstanceRef, LocalSession> sessionByInstance = new HashMap<>();
+    /** During a reload, two runs of an instance need its nudges. */
+    private final SetMultimap<InstanceRef, LocalSession> sessionByInstance = HashMultimap.create();
 
     LocalSessions(EventLoop loop) {
         this.loop = loop;
@@ -41,10 +44,9 @@ final class LocalSessions implements SharedSession.SessionEventListener {
 
     @Override
     public void onNudge(Nudge nudge) {
-        LocalSession session = sessionByInstance.get(new InstanceRef(nudge.getPool(), nudge.getInstanceId()));
-        if (session != null) {
-            session.nudge(nudge);
-        }
+        sessionByInstance
+                .get(new InstanceRef(nudge.getPool(), nudge.getInstanceId()))
+                .forEach(session -> session.nudge(nudge));
     }
 
     @Override

@@ -117,7 +117,10 @@ final class RenewalCompressor {
 
     /** Whether the check-in has fields that a renewal lacks. A client without an incarnation gets no handle. */
     private static boolean needsFullCheckIn(CheckInRequest request) {
-        return request.getRelease() || request.getNonce() != 0 || request.getSupersedesCount() != 0;
+        return request.getRelease()
+                || request.hasCheckpointWrite()
+                || request.getNonce() != 0
+                || request.getSupersedesCount() != 0;
     }
 
     /** Removes the fields that differ in each check-in. */
@@ -128,6 +131,7 @@ final class RenewalCompressor {
                 .clearNonce()
                 .clearSupersedes()
                 .clearRelease()
+                .clearCheckpointWrite()
                 .clearFencingAudience()
                 .build();
     }
