@@ -76,8 +76,7 @@ final class ArchitectureTest {
             entry("dev.coordinator.v1..", "api"),
             entry("dev.coordinator.journal.v1..", "replication.codec"),
             entry("io.prometheus..", "metrics"),
-            entry("com.nimbusds..", "auth"),
-            entry("org.snakeyaml..", "config"));
+            entry("com.nimbusds..", "auth"));
 
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -193,6 +192,11 @@ final class ArchitectureTest {
                         .or(anyTarget("java.util.HashSet", "iterator", "forEach", "stream"))
                         .or(anyTarget("java.util.stream.Collectors", "toSet", "toMap", "groupingBy", "partitioningBy"))
                         .or(anyTarget("java.util.stream.Collectors", "toUnmodifiableSet", "toUnmodifiableMap"))));
+    }
+
+    @Test
+    void yamlIsReadOnlyThroughTheSharedParser() {
+        check(noClasses().should().dependOnClassesThat(resideInAPackage("org.snakeyaml..")));
     }
 
     @Test

@@ -43,11 +43,7 @@ public final class BoundedTextFile {
      */
     public static String read(Path file, Charset unmarked) throws UnreadableException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new UnreadableException("must be no longer than " + SizeText.write(MAX_BYTES));
-            }
-            return decode(bytes, unmarked);
+            return read(in, unmarked);
         } catch (NoSuchFileException e) {
             throw new UnreadableException("does not exist");
         } catch (AccessDeniedException e) {
@@ -57,6 +53,15 @@ public final class BoundedTextFile {
         } catch (IOException e) {
             throw new UnreadableException("cannot be read: " + e.getMessage());
         }
+    }
+
+    /** As above, for a stream, which stays open. */
+    public static String read(InputStream in, Charset unmarked) throws IOException {
+        byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new UnreadableException("must be no longer than " + SizeText.write(MAX_BYTES));
+        }
+        return decode(bytes, unmarked);
     }
 
     /** Whether every user of this machine may read the file; false if the file system has no such permissions. */

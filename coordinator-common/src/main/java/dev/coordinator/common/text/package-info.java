@@ -1,4 +1,4 @@
-/** Text that people write, read alike by nodes and coordctl: durations, sizes, PEM, misspelled words. */
+/** Text that people write, read alike by nodes and coordctl: durations, sizes, PEM, YAML, misspelled words. */
 @NullMarked
 package dev.coordinator.common.text;
 

@@ -2,6 +2,7 @@ package dev.coordinator.server.auth;
 
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.CertificateRule;
 import dev.coordinator.server.auth.AccessRules.Grant;
@@ -15,8 +16,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.YamlParser;
-import dev.coordinator.server.config.YamlParser.YamlNode;
+import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.outbound.TrustedAuthorities;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class AccessRulesParser {
         ConfigErrors errors = new ConfigErrors(path.toString());
         AccessRulesParser parser = new AccessRulesParser(errors, file -> readKeyFile(path, file, files), clock);
         parser.file = path;
-        Optional<AccessRules> accessRules = YamlParser.read(path, files, errors).flatMap(parser::parse);
+        Optional<AccessRules> accessRules = YamlFile.read(path, files, errors).flatMap(parser::parse);
         errors.throwIfAny();
         return accessRules.orElseThrow(
                 () -> new ConfigurationException(path, "contains no rules, so every request would be denied"));

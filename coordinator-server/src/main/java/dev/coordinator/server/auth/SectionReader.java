@@ -1,8 +1,8 @@
 package dev.coordinator.server.auth;
 
+import dev.coordinator.common.text.QuotedText;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.config.ConfigErrors;
-import dev.coordinator.server.config.QuotedText;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static dev.coordinator.common.text.SpellingSuggestion.corrections;
 
+import dev.coordinator.common.text.YamlParser;
 import dev.coordinator.server.config.ConfigErrors.ConfigError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Collects the errors of a configuration with their locations, so that one start reports all of them. */
-public final class ConfigErrors {
+public final class ConfigErrors implements YamlParser.Mistakes {
 
     /** With more errors than this, it is probably the wrong file. */
     static final int MAX_SHOWN = 20;
@@ -46,6 +47,7 @@ public final class ConfigErrors {
         addAt(locations.getOrDefault(key, file), key + ": " + what);
     }
 
+    @Override
     public void addAt(String location, String what) {
         count++;
         if (count <= MAX_SHOWN) {
@@ -53,8 +55,8 @@ public final class ConfigErrors {
         }
     }
 
-    /** Notes a probable cause of errors. It is shown before them, and is no error itself. */
-    void suspect(String location, String what) {
+    @Override
+    public void suspect(String location, String what) {
         suspected.add(new ConfigError(location, what));
     }
 

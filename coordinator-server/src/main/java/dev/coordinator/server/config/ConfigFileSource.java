@@ -1,8 +1,8 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class ConfigFileSource {
 
     /** Returns the settings in the order of the file; empty if the file cannot be read, which is reported. */
     static Optional<List<RawSetting>> read(Path file, ConfigErrors configErrors) {
-        return YamlParser.read(file, new FileReader(), configErrors)
+        return YamlFile.read(file, new FileReader(), configErrors)
                 .map(root -> new ConfigFileSource(configErrors).settings(root));
     }
 

@@ -1,10 +1,10 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -19,6 +19,7 @@ import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_CA;
 import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_CERTIFICATE;
 import static dev.coordinator.server.config.ConfigKeys.RAFT_TLS_KEY;
 
+import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;

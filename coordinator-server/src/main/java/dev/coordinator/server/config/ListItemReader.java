@@ -1,6 +1,6 @@
 package dev.coordinator.server.config;
 
-import dev.coordinator.server.config.YamlParser.YamlNode;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.YamlParser;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 
 /** Value of a known key in one source, not parsed yet. */
 record RawSetting(ConfigKey<?> configKey, YamlNode value) {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.NodeConfiguration.ApiSettings;
@@ -15,7 +16,6 @@ import dev.coordinator.server.config.NodeConfiguration.RaftSettings;
 import dev.coordinator.server.config.NodeConfiguration.RaftTls;
 import dev.coordinator.server.config.NodeConfiguration.ShutdownSettings;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import java.util.ArrayList;
 import java.util.HashSet;

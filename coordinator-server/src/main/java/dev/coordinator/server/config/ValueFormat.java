@@ -1,6 +1,6 @@
 package dev.coordinator.server.config;
 
-import dev.coordinator.server.config.YamlParser.YamlNode;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import java.util.Optional;
 
 /** Format of a key's values: how they are written, and which are allowed. */

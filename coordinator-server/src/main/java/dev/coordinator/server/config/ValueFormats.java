@@ -1,6 +1,7 @@
 package dev.coordinator.server.config;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
 import java.nio.file.Path;

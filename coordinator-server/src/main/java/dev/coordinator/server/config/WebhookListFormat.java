@@ -1,10 +1,11 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.QuotedText;
+import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings.BodyFormat;
-import dev.coordinator.server.config.YamlParser.YamlNode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;

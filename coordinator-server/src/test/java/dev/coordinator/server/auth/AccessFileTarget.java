@@ -9,7 +9,7 @@ import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.YamlParser;
+import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +42,7 @@ public final class AccessFileTarget implements FuzzTarget {
     public boolean accepts(byte[] input) throws IOException {
         Files.write(file, input);
         ConfigErrors configErrors = new ConfigErrors("access");
-        Optional<AccessRules> accessRules = YamlParser.read(file, new FileReader(), configErrors)
+        Optional<AccessRules> accessRules = YamlFile.read(file, new FileReader(), configErrors)
                 .flatMap(root ->
                         new AccessRulesParser(configErrors, FixedTokenIssuer::keys, () -> Instant.EPOCH).parse(root));
         try {

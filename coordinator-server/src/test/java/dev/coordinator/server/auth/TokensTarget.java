@@ -9,7 +9,7 @@ import dev.coordinator.server.auth.AccessPolicy.SignatureRateLimiter;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import dev.coordinator.server.config.YamlParser;
+import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ public final class TokensTarget implements FuzzTarget {
             Path file = Files.createTempFile("access", ".yaml");
             Files.writeString(file, FixedTokenIssuer.RULES);
             ConfigErrors configErrors = new ConfigErrors("access");
-            Optional<AccessRules> accessRules = YamlParser.read(file, new FileReader(), configErrors)
+            Optional<AccessRules> accessRules = YamlFile.read(file, new FileReader(), configErrors)
                     .flatMap(
                             root -> new AccessRulesParser(configErrors, FixedTokenIssuer::keys, () -> NOW).parse(root));
             Files.delete(file);

@@ -1,4 +1,4 @@
-package dev.coordinator.server.config;
+package dev.coordinator.common.text;
 
 /** Quotes a value for a message: on one line, and truncated if it is long. */
 public final class QuotedText {

@@ -1,9 +1,5 @@
-package dev.coordinator.server.config;
+package dev.coordinator.common.text;
 
-import dev.coordinator.common.io.BoundedTextFile;
-import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,55 +43,51 @@ public final class YamlParser {
     private static final Pattern NO_BREAK_SPACE = Pattern.compile("[^#\u00A0]*+\u00A0");
 
     private final String label;
-    private final ConfigErrors configErrors;
+    private final Mistakes mistakes;
 
-    private YamlParser(String label, ConfigErrors configErrors) {
+    private YamlParser(String label, Mistakes mistakes) {
         this.label = label;
-        this.configErrors = configErrors;
+        this.mistakes = mistakes;
+    }
+
+    /** Receiver of the mistakes in a text. A location is {@code file:line:column}, or only the file. */
+    public interface Mistakes {
+
+        void addAt(String location, String what);
+
+        /** Notes a probable cause of errors. It is shown before them, and is no error itself. */
+        void suspect(String location, String what);
     }
 
     /**
-     * Reads a file with one document of at most 1 MiB. Anchors, aliases and duplicate keys are errors.
-     *
-     * @return empty if the file cannot be read, which is reported
-     */
-    public static Optional<YamlNode> read(Path file, FileReader files, ConfigErrors configErrors) {
-        try {
-            return parse(file.toString(), files.read(file, StandardCharsets.UTF_8), configErrors);
-        } catch (BoundedTextFile.UnreadableException e) {
-            configErrors.addAt(file.toString(), e.why());
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Parses one document; empty if it is not valid YAML, which is reported.
+     * Parses one document; empty if it is not valid YAML, which is reported. Anchors, aliases and duplicate keys are
+     * errors.
      *
      * @param label the file or variable, to which line and column are added
      */
-    static Optional<YamlNode> parse(String label, String text, ConfigErrors configErrors) {
-        suspectNoBreakSpace(label, text, configErrors);
+    public static Optional<YamlNode> parse(String label, String text, Mistakes mistakes) {
+        suspectNoBreakSpace(label, text, mistakes);
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(label)
                 .setAllowNonScalarKeys(true) // rejected below, with their location
                 .build();
         try {
             if (isTooDeep(new Parse(settings).parseString(text))) {
-                configErrors.addAt(label, "must not have more than " + MAX_DEPTH + " levels of lists and sections");
+                mistakes.addAt(label, "must not have more than " + MAX_DEPTH + " levels of lists and sections");
                 return Optional.empty();
             }
             Optional<Node> root = new Compose(settings).composeString(text);
-            return Optional.of(root.map(node -> new YamlParser(label, configErrors).convert("", node))
+            return Optional.of(root.map(node -> new YamlParser(label, mistakes).convert("", node))
                     .orElseGet(() -> new YamlNode.Null(label)));
         } catch (MarkedYamlEngineException e) {
             String line =
                     e.getProblemMark().map(mark -> line(text, mark.getLine())).orElse("");
-            configErrors.addAt(
+            mistakes.addAt(
                     place(label, e.getProblemMark()),
                     "is not valid YAML: " + YamlHint.in(line).orElseGet(() -> oneLine(e.getProblem())));
             return Optional.empty();
         } catch (YamlEngineException e) {
-            configErrors.addAt(label, "is not valid YAML: " + oneLine(e.getMessage()));
+            mistakes.addAt(label, "is not valid YAML: " + oneLine(e.getMessage()));
             return Optional.empty();
         }
     }
@@ -104,12 +96,12 @@ public final class YamlParser {
      * To YAML, a no-break space is a letter. So it is valid in a value, and elsewhere causes errors that look wrong, often
      * in another line.
      */
-    private static void suspectNoBreakSpace(String label, String text, ConfigErrors configErrors) {
+    private static void suspectNoBreakSpace(String label, String text, Mistakes mistakes) {
         List<String> lines = text.lines().toList();
         for (int number = 0; number < lines.size(); number++) {
             Matcher found = NO_BREAK_SPACE.matcher(lines.get(number));
             if (found.lookingAt()) {
-                configErrors.suspect(
+                mistakes.suspect(
                         label + ":" + (number + 1) + ":" + found.end(),
                         "replace this no-break space and any others, common in text copied from web pages, with spaces");
                 return;
@@ -142,7 +134,7 @@ public final class YamlParser {
     private YamlNode convert(String path, Node node) {
         String location = place(label, node.getStartMark());
         if (node.getAnchor().isPresent()) {
-            configErrors.addAt(location, "anchors (&) and aliases (*) are not supported; write the value itself");
+            mistakes.addAt(location, "anchors (&) and aliases (*) are not supported; write the value itself");
             return new YamlNode.Null(location);
         }
         if (node instanceof MappingNode mapping) {
@@ -157,7 +149,7 @@ public final class YamlParser {
     private YamlNode scalar(ScalarNode node, String location) {
         String text = node.getValue();
         if (!node.getTag().getValue().startsWith(Tag.PREFIX)) {
-            configErrors.addAt(
+            mistakes.addAt(
                     location,
                     "tags such as " + QuotedText.of(node.getTag().getValue())
                             + " are not supported; write the value without a tag");
@@ -172,7 +164,7 @@ public final class YamlParser {
     /** Only for keys and values: invalid characters in a comment do no harm. */
     private void requireReadable(String text, String location) {
         if (text.indexOf(UNREADABLE) >= 0) {
-            configErrors.addAt(location, "contains a character that is not UTF-8; save the file as UTF-8");
+            mistakes.addAt(location, "contains a character that is not UTF-8; save the file as UTF-8");
         }
     }
 
@@ -190,14 +182,14 @@ public final class YamlParser {
         for (NodeTuple tuple : mapping.getValue()) {
             String location = place(label, tuple.getKeyNode().getStartMark());
             if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-                configErrors.addAt(location, "a key must be text, not a list or a section");
+                mistakes.addAt(location, "a key must be text, not a list or a section");
                 continue;
             }
             String name = key.getValue();
             requireReadable(name, location);
             Integer first = lines.putIfAbsent(name, line(key));
             if (first != null) {
-                configErrors.addAt(location, path + name + ": is set twice, first on line " + first + "; remove one");
+                mistakes.addAt(location, path + name + ": is set twice, first on line " + first + "; remove one");
             } else {
                 String below = tuple.getValueNode() instanceof MappingNode ? path + name + "." : path + name;
                 entries.add(new YamlNode.MappingEntry(name, location, convert(below, tuple.getValueNode())));
@@ -218,6 +210,7 @@ public final class YamlParser {
     /** Explains common mistakes in YAML, for which the library's messages use terms of its own. */
     enum YamlHint {
         TAB("^ *\\t", "indent with spaces, not with a tab"),
+        DOCUMENT("^---(\\s|$)", "a file has one document; remove this line with ---, and merge the parts"),
         FENCE("^\\s*```", "remove the line with ```"),
         ADDRESS(
                 "(?<![\"'\\w])(\\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(?:%\\w+)?](?::\\d+)?)",
