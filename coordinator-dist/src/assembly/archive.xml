@@ -66,6 +66,7 @@
         <include>grafana/*</include>
         <include>kubernetes/**</include>
         <include>licences/THIRD-PARTY.md</include>
+        <include>network/*</include>
         <include>prometheus/*</include>
         <include>systemd/*</include>
       </includes>

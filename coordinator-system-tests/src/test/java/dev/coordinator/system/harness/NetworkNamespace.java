@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +50,16 @@ public final class NetworkNamespace implements AutoCloseable {
     public void connect(NetworkNamespace other) throws IOException, InterruptedException {
         run("ip link add eth0 up type veth peer name eth0 netns " + other.holder.pid());
         other.run("ip link set eth0 up");
+    }
+
+    /** Whether a device has this IPv4 address. Starts no process, so it may be asked often. */
+    public boolean hasAddress(String address) {
+        try {
+            return Files.readString(Path.of("/proc/" + holder.pid() + "/net/fib_trie"))
+                    .contains("|-- " + address + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Runs a script that must succeed, and returns its output. */

@@ -1,0 +1,172 @@
+package dev.coordinator.system.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.NetworkNamespace;
+import dev.coordinator.testing.InstalledTools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command of docs/guide/floating-ip.md on two hosts. A third one is their switch and neighbour, and runs the node. */
+final class FloatingIpIT {
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String ADDRESS = "192.0.2.10";
+
+    @TempDir
+    Path folder;
+
+    private final List<NetworkNamespace> hosts = new ArrayList<>();
+    private final List<ProcessHandle> processes = new ArrayList<>();
+    private final ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
+    private NetworkNamespace neighbour;
+
+    @BeforeEach
+    void startNode() throws Exception {
+        InstalledTools.require("arping");
+        InstalledTools.require("curl");
+        NetworkNamespace.requireRight();
+        neighbour = NetworkNamespace.create(folder.resolve("neighbour"));
+        hosts.add(neighbour);
+        neighbour.run("ip link add br0 up type bridge; ip address add 192.0.2.1/24 dev br0");
+        Path config = Files.writeString(folder.resolve("node.yaml"), """
+                node: {id: n0, data_dir: "%s"}
+                http: {listen: "127.0.0.1:7402"}
+                api: {listen: "192.0.2.1:7400"}
+                insecure: true
+                cluster:
+                  id: floating
+                  nodes: [{id: n0, raft: "127.0.0.1:7401", api: "192.0.2.1:7400"}]
+                """.formatted(folder.resolve("data")));
+        Path server = ROOT.resolve("deploy/bin/coordinator-server");
+        neighbour.run(server + " bootstrap --config " + config);
+        neighbour.start("node", server + " --config " + config);
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(
+                        () -> send("PATCH", "/settings", "{\"checkInIntervalMs\": 1000, \"leaseTtlMs\": 120000}"));
+    }
+
+    @AfterEach
+    void stop() {
+        observer.shutdownNow();
+        List.copyOf(processes).forEach(process -> process.descendants().forEach(processes::add));
+        processes.forEach(ProcessHandle::destroyForcibly);
+        hosts.forEach(NetworkNamespace::close);
+    }
+
+    @Test
+    void addressFollowsThePrimaryAndIsNeverOnTwoHosts() throws Exception {
+        NetworkNamespace a = addHost("a", 2);
+        NetworkNamespace b = addHost("b", 3);
+        // If a has the address before and after b is read, both had it.
+        Future<?> observation = observer.scheduleWithFixedDelay(
+                () -> assertThat(a.hasAddress(ADDRESS) && b.hasAddress(ADDRESS) && a.hasAddress(ADDRESS))
+                        .isFalse(),
+                0,
+                20,
+                TimeUnit.MILLISECONDS);
+        ProcessHandle onA = join(a, "a", "");
+        awaitAddress(a, true);
+        ProcessHandle onB = join(b, "b", " sh -c 'ip address show dev eth0; exec sleep 600'");
+        neighbour.run("ip neighbour replace " + ADDRESS + " dev br0 nud stale lladdr " + hardwareAddress(a));
+
+        await().atMost(ClusterFixture.PATIENCE).untilAsserted(() -> send("POST", ":switchOver", "{\"to\": \"b\"}"));
+        awaitAddress(b, true);
+        // The neighbour sends nothing to the address, so only an announcement changes its entry.
+        await().atMost(ClusterFixture.PATIENCE).untilAsserted(() -> {
+            assertThat(neighbour.run("ip neighbour show " + ADDRESS)).contains(hardwareAddress(b));
+            assertThat(b.output("run")).contains("inet " + ADDRESS);
+        });
+
+        // The worst case: no process can remove the address, and the lease moves at once.
+        kill(b, Stream.concat(Stream.of(onB), onB.descendants()));
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> send("POST", ":failOver", "{\"to\": \"a\", \"unsafeNow\": true}"));
+        awaitAddress(a, true);
+        assertThat(b.hasAddress(ADDRESS)).isFalse();
+
+        // The script survives coordctl and its watchdog.
+        onA.descendants().forEach(processes::add);
+        List<ProcessHandle> watchdogs = onA.children()
+                .filter(child -> child.info().commandLine().orElse("").endsWith("primary-guard"))
+                .toList();
+        assertThat(watchdogs).isNotEmpty();
+        kill(a, Stream.concat(watchdogs.stream(), Stream.of(onA)));
+        awaitAddress(a, false);
+
+        assertThat(observation)
+                .as("the observer ends if both hosts have the address")
+                .isNotDone();
+        assertThat(a.run("COORDINATOR_EPOCH=1 " + ROOT.resolve("deploy/network/floating-ip")
+                        + " 192.0.2.2/24 eth0 || true"))
+                .contains("permanent address");
+        assertThat(a.hasAddress("192.0.2.2")).isTrue();
+    }
+
+    private NetworkNamespace addHost(String name, int number) throws Exception {
+        NetworkNamespace host = NetworkNamespace.create(folder.resolve(name));
+        hosts.add(host);
+        host.connect(neighbour);
+        host.run("ip address add 192.0.2." + number + "/24 dev eth0");
+        neighbour.run("ip link set eth0 down; ip link set eth0 name to-%1$s; ip link set to-%1$s master br0 up"
+                .formatted(name));
+        return host;
+    }
+
+    /** Starts the command of the manual, and returns coordctl. */
+    private ProcessHandle join(NetworkNamespace host, String name, String program) throws Exception {
+        String command = Files.readString(ROOT.resolve("docs/guide/floating-ip.md"))
+                .split("<!-- FloatingIpIT.java: command -->\n```sh\n", 2)[1]
+                .split("\n", 2)[0];
+        Path script = Files.writeString(
+                folder.resolve(name + ".sh"), """
+                echo $$
+                hostname() { echo %s; }
+                export PATH=%s/deploy/bin:%2$s/deploy/network:$PATH XDG_STATE_HOME=%s COORDCTL_ENDPOINTS=192.0.2.1:7400
+                exec %s
+                """.formatted(name, ROOT, folder.resolve(name), command + program));
+        host.start("run", "sh " + script);
+        String output =
+                await().atMost(ClusterFixture.PATIENCE).until(() -> host.output("run"), text -> text.contains("\n"));
+        ProcessHandle coordctl =
+                ProcessHandle.of(Long.parseLong(output.split("\n", 2)[0])).orElseThrow();
+        processes.add(coordctl);
+        return coordctl;
+    }
+
+    /** Stops all first, so that none reacts to the end of another. One that only sleeps may have ended already. */
+    private static void kill(NetworkNamespace host, Stream<ProcessHandle> victims) throws Exception {
+        String ids = victims.map(process -> Long.toString(process.pid())).collect(Collectors.joining(" "));
+        host.run("kill -STOP " + ids + " || true; kill -KILL " + ids + " || true");
+    }
+
+    private static String hardwareAddress(NetworkNamespace host) throws Exception {
+        return host.run("ip -brief link show eth0").split("\\s+", -1)[2];
+    }
+
+    private static void awaitAddress(NetworkNamespace host, boolean present) {
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(host.hasAddress(ADDRESS))
+                        .as(host.output("run"))
+                        .isEqualTo(present));
+    }
+
+    private void send(String method, String path, String body) throws Exception {
+        neighbour.run("curl -fsS -X " + method + " -H 'Content-Type: application/json' -d '" + body
+                + "' http://127.0.0.1:7402/v1/pools/gateway" + path);
+    }
+}
