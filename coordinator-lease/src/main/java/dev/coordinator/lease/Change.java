@@ -111,7 +111,9 @@ public record Change(
         /** A scheduled switchover starts, as if it were requested now. */
         SWITCHOVER_BEGUN,
         /** A scheduled switchover was cancelled or could not start. */
-        SWITCHOVER_DROPPED;
+        SWITCHOVER_DROPPED,
+        /** An operator set or removed checkpoints. */
+        CHECKPOINTS_CHANGED;
 
         /** Whether it changes the current or next primary. */
         boolean changesLease() {

@@ -40,7 +40,7 @@ final class CheckInLeaseRules {
         if (intent.supersedesHolder()
                 && wantsLease()
                 && pool.leaseState() instanceof LeaseState.Vacant vacancy
-                && mayTakeOver(vacancy)) {
+                && transitions.mayTakeOver(instance, vacancy)) {
             transitions.grant(instance, vacancy);
             return granted();
         }
@@ -50,14 +50,6 @@ final class CheckInLeaseRules {
                     : assignHolder(pool.held().orElseThrow());
         }
         return assignNonHolder();
-    }
-
-    /**
-     * Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move.
-     */
-    private boolean mayTakeOver(LeaseState.Vacant vacancy) {
-        return vacancy.target().filter(target -> !target.equals(instance.id())).isEmpty()
-                && !instance.isYielding(context.now());
     }
 
     private RoleAssignment assignHolder(LeaseState.Held held) {

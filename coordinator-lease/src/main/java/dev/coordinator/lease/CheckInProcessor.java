@@ -7,7 +7,6 @@ import dev.coordinator.lease.CheckInLeaseRules.LeaseIntent;
 import dev.coordinator.lease.CheckInLeaseRules.RoleAssignment;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.CommandResult.RejectionReason;
-import dev.coordinator.lease.LeaseState.DrainCause;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import java.util.Optional;
 
@@ -20,8 +19,10 @@ final class CheckInProcessor {
     private final ApplyContext context;
     private final Pools pools;
     private final IdAllocator idAllocator;
+    private final CheckpointProcessor checkpoints;
 
-    CheckInProcessor(ApplyContext context, Pools pools) {
+    CheckInProcessor(ApplyContext context, Pools pools, CheckpointProcessor checkpoints) {
+        this.checkpoints = checkpoints;
         this.context = context;
         this.pools = pools;
         this.idAllocator = context.idAllocator();
@@ -41,7 +42,12 @@ final class CheckInProcessor {
         if (renewal.seq() <= instance.seq()) {
             return CommandResult.Rejected.staleSequence(renewal.seq(), instance.seq());
         }
-        return applyCheckIn(instance, renewal.seq(), new LeaseIntent(renewal.reportedEpoch(), false, false));
+        return applyCheckIn(
+                instance,
+                renewal.seq(),
+                new LeaseIntent(renewal.reportedEpoch(), false, false),
+                Optional.empty(),
+                CheckInExtras.NONE);
     }
 
     CommandResult checkIn(Command.CheckIn checkIn) {
@@ -77,15 +83,17 @@ final class CheckInProcessor {
                         "incarnation",
                         "the current incarnation of the instance",
                         checkIn.incarnation().toString());
-            case WAS_REPLACED -> {
-                detectDuplicateId(pool, instance, checkIn);
-                yield result(instance, RoleAssignment.superseded(RoleReason.REPLACED), checkIn.seq(), 0);
-            }
-            case HAS_LEFT -> result(instance, RoleAssignment.superseded(RoleReason.LEFT), checkIn.seq(), 0);
-            case WAS_EVICTED -> result(instance, RoleAssignment.superseded(RoleReason.EVICTED), checkIn.seq(), 0);
+            case WAS_REPLACED -> answerEnded(instance, checkIn, RoleReason.REPLACED);
+            case HAS_LEFT -> answerEnded(instance, checkIn, RoleReason.LEFT);
+            case WAS_EVICTED -> answerEnded(instance, checkIn, RoleReason.EVICTED);
             case MUST_PROVE -> {
                 long nonce = instance.incarnationHistory().challenge(checkIn.incarnation(), idAllocator.nextNonce());
-                yield result(instance, RoleAssignment.standby(RoleReason.PROVE_INCARNATION), checkIn.seq(), nonce);
+                yield result(
+                        instance,
+                        RoleAssignment.standby(RoleReason.PROVE_INCARNATION),
+                        checkIn.seq(),
+                        nonce,
+                        checkpoints.write(pool, checkIn, false));
             }
             case BECOMES_CURRENT -> {
                 replaceIncarnation(pool, instance, checkIn);
@@ -96,6 +104,36 @@ final class CheckInProcessor {
                         ? CommandResult.Rejected.staleSequence(checkIn.seq(), instance.seq())
                         : applyReport(instance, checkIn);
         };
+    }
+
+    /**
+     * Answers an incarnation that may not speak for its instance any more. If it was replaced while it held the lease,
+     * it may still write checkpoints, and report that it has stopped.
+     */
+    private CommandResult answerEnded(Instance instance, Command.CheckIn checkIn, RoleReason reason) {
+        Pool pool = instance.pool();
+        Optional<LeaseEpoch> held = pool.epochHeldBy(instance.id(), checkIn.incarnation())
+                .filter(epoch -> context.usesRules(RulesVersion.V3));
+        boolean hasStopped = held.filter(epoch -> reportsStop(checkIn, epoch)).isPresent();
+        if (reason == RoleReason.REPLACED && !hasStopped) {
+            detectDuplicateId(pool, instance, checkIn);
+        }
+        boolean isLatest =
+                held.isPresent() && instance.incarnationHistory().advanceReplaced(checkIn.incarnation(), checkIn.seq());
+        CheckInExtras extras = checkpoints.write(pool, checkIn, isLatest);
+        if (isLatest && hasStopped) {
+            new LeaseTransitions(context, pool).endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.RELEASED));
+            pools.reschedule(context, pool);
+        }
+        return result(instance, RoleAssignment.superseded(reason), checkIn.seq(), 0, extras);
+    }
+
+    /** A release that names an epoch ends that epoch only. */
+    private static boolean reportsStop(Command.CheckIn checkIn, LeaseEpoch held) {
+        if (checkIn.reportedEpoch() instanceof Command.ReportedEpoch.Claimed claimed) {
+            return checkIn.release() && claimed.number() == held.number();
+        }
+        return checkIn.release() || checkIn.reportedEpoch() instanceof Command.ReportedEpoch.None;
     }
 
     private void replaceIncarnation(Pool pool, Instance instance, Command.CheckIn checkIn) {
@@ -137,23 +175,28 @@ final class CheckInProcessor {
     }
 
     private CommandResult applyReport(Instance instance, Command.CheckIn checkIn) {
-        instance.setAttributes(checkIn.attributes());
+        CheckInExtras extras = checkpoints.write(instance.pool(), checkIn, true);
+        if (checkIn.attributes().leaseTtlMillis() == 0 || context.usesRules(RulesVersion.V3)) {
+            instance.setAttributes(checkIn.attributes());
+        } else {
+            instance.setAttributes(checkIn.attributes().withLeaseTtl(0));
+            extras = extras.withLeaseTtlNotice(StatedLease.NOT_FINALIZED);
+        }
         if (instance.handle().isNone() && !instance.incarnation().isBare()) {
             idAllocator.issueHandle(instance);
         }
         instance.incarnationHistory().supersede(checkIn.supersedes());
         boolean supersedesHolder = supersedesHolder(instance, checkIn);
         if (supersedesHolder) {
-            boolean wasToMove = instance.pool().leaseState() instanceof LeaseState.Draining draining
-                    && draining.cause() != DrainCause.UNELECTABLE;
-            LeaseTransitions transitions = new LeaseTransitions(context, instance.pool());
-            transitions.endLease(Trigger.of(ChangeCause.SUPERSEDED));
-            if (wasToMove) {
-                transitions.yieldForOneInterval(instance);
-            }
+            new LeaseTransitions(context, instance.pool())
+                    .endLeaseOfReplacedRun(instance, Trigger.of(ChangeCause.SUPERSEDED));
         }
         return applyCheckIn(
-                instance, checkIn.seq(), new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), supersedesHolder));
+                instance,
+                checkIn.seq(),
+                new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), supersedesHolder),
+                Optional.of(checkIn),
+                extras);
     }
 
     /** Whether an earlier incarnation of this instance holds the lease, and the new one reported it as dead. */
@@ -168,28 +211,49 @@ final class CheckInProcessor {
                 .orElse(false);
     }
 
-    private CommandResult applyCheckIn(Instance instance, long seq, LeaseIntent intent) {
+    /** @param full empty for a renewal */
+    private CommandResult applyCheckIn(
+            Instance instance, long seq, LeaseIntent intent, Optional<Command.CheckIn> full, CheckInExtras written) {
         Pool pool = instance.pool();
         boolean onlyExtendsDeadlines = instance.isLive()
                 && pool.leaseState() instanceof LeaseState.Held
-                && !pool.settings().failback();
+                && !pool.settings().failback()
+                && !instance.isToldLongerInterval();
         instance.setSeq(seq);
         instance.recordCheckIn(context.now());
+        boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance)
+                || (full.isPresent()
+                        && StatedLeaseRules.adoptDefault(
+                                context, instance, full.get().defaultTtlMillis()));
+        if (hasNewSettings) {
+            new LeaseTransitions(context, pool).revalidate();
+        }
         RoleAssignment roleAssignment = new CheckInLeaseRules(context, instance, intent).assignRole();
-        CommandResult answer = result(instance, roleAssignment, seq, 0);
-        if (!onlyExtendsDeadlines || !(pool.leaseState() instanceof LeaseState.Held)) {
+        CheckInExtras extras = written;
+        Optional<LeaseEpoch> held = roleAssignment.validity().epoch();
+        if (held.isPresent()) {
+            extras = checkpoints.deliver(pool, intent.reportedEpoch(), held.get(), extras);
+        }
+        if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
+            extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance));
+        }
+        CommandResult answer = result(instance, roleAssignment, seq, 0, extras);
+        if (!onlyExtendsDeadlines || hasNewSettings || !(pool.leaseState() instanceof LeaseState.Held)) {
             pools.reschedule(context, pool);
         }
         return answer;
     }
 
-    private CommandResult result(Instance instance, RoleAssignment roleAssignment, long seq, long nonce) {
+    private CommandResult result(
+            Instance instance, RoleAssignment roleAssignment, long seq, long nonce, CheckInExtras extras) {
         Pool pool = instance.pool();
         boolean isSuperseded = roleAssignment.role() == Role.SUPERSEDED;
         boolean isAccepted = nonce == 0 && !isSuperseded;
         NextCheckIn next;
         if (isAccepted) {
-            next = CheckInScheduler.next(pool, instance, context.now());
+            next = roleAssignment.reason() == RoleReason.PREDECESSOR_HOLDS && context.usesRules(RulesVersion.V3)
+                    ? CheckInScheduler.nextAfterReplacement(pool, instance, context.now())
+                    : CheckInScheduler.next(pool, instance, context.now());
             instance.setNextCheckIn(context.now(), next);
         } else {
             next = isSuperseded ? CheckInScheduler.regular(pool) : NextCheckIn.exactly(NextCheckIn.FLOOR_MILLIS);
@@ -208,7 +272,8 @@ final class CheckInProcessor {
                 seq,
                 nonce,
                 isAccepted ? instance.handle() : RenewalHandle.NONE,
-                isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty());
+                isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty(),
+                extras);
     }
 
     /**

@@ -18,6 +18,17 @@ final class CheckInScheduler {
 
     private CheckInScheduler() {}
 
+    /**
+     * As {@link #next}, but sooner for a new incarnation whose predecessor holds the lease: in a reload, that one leaves
+     * at any moment. If it has crashed it never does, so the delay grows with the time waited.
+     */
+    static NextCheckIn nextAfterReplacement(Pool pool, Instance instance, ClusterTime now) {
+        NextCheckIn regular = next(pool, instance, now);
+        long soonest = Math.min(pool.settings().checkInIntervalMillis() / 10, HANDOVER_MILLIS);
+        long delay = Math.max(soonest, now.millisSince(instance.liveSince()) / 10);
+        return delay < regular.millis() && instance.isEligible() ? NextCheckIn.exactly(delay) : regular;
+    }
+
     /** Regular interval. */
     static NextCheckIn regular(Pool pool) {
         return NextCheckIn.spread(pool.settings().checkInIntervalMillis());

@@ -1,6 +1,8 @@
 package dev.coordinator.lease;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Command in the log. Every command has exactly one {@link CommandResult}; none throws.
@@ -17,6 +19,8 @@ public sealed interface Command {
      * @param seq sequence number, which rises with every attempt of an incarnation; 0 only for bare clients
      * @param release whether the instance releases the lease
      * @param mayCreatePool whether to create the pool if it does not exist
+     * @param write checkpoints to write, before the rest of the check-in is applied
+     * @param defaultTtlMillis lease for a pool whose instances state none, from a development node; 0 for none
      */
     record CheckIn(
             PoolName pool,
@@ -28,7 +32,9 @@ public sealed interface Command {
             InstanceAttributes attributes,
             ReportedEpoch reportedEpoch,
             boolean release,
-            boolean mayCreatePool)
+            boolean mayCreatePool,
+            Optional<CheckpointWrite> write,
+            long defaultTtlMillis)
             implements Command {
 
         /** Maximum number of superseded incarnations in a check-in. */
@@ -37,6 +43,66 @@ public sealed interface Command {
         public CheckIn {
             supersedes = List.copyOf(supersedes);
             requireBothOrNeither(incarnation, seq);
+        }
+
+        /** Check-in that writes no checkpoints. */
+        public CheckIn(
+                PoolName pool,
+                InstanceId instance,
+                IncarnationId incarnation,
+                List<IncarnationId> supersedes,
+                long nonce,
+                long seq,
+                InstanceAttributes attributes,
+                ReportedEpoch reportedEpoch,
+                boolean release,
+                boolean mayCreatePool) {
+            this(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes,
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    Optional.empty(),
+                    0);
+        }
+
+        public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
+            return new CheckIn(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes,
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    newWrite,
+                    defaultTtlMillis);
+        }
+
+        /** The same check-in with another stated lease and another default; 0 for none. */
+        public CheckIn withLeaseTtl(long statedMillis, long defaultMillis) {
+            return new CheckIn(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes.withLeaseTtl(statedMillis),
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    write,
+                    defaultMillis);
         }
     }
 
@@ -58,6 +124,26 @@ public sealed interface Command {
 
     /** Runs an operation on an existing pool. */
     record Operate(PoolName pool, Operation operation, Requester requester) implements Command {}
+
+    /**
+     * Sets or removes checkpoints of an existing pool, for an operator.
+     *
+     * @param values in order of name; an empty value removes its name
+     * @param clear whether to remove all checkpoints first
+     */
+    record UpdateCheckpoints(PoolName pool, SortedMap<String, String> values, boolean clear, Requester requester)
+            implements Command {
+
+        public UpdateCheckpoints {
+            values = PoolCheckpoints.sorted(values);
+        }
+
+        /** Omits the values, which must not appear in logs. */
+        @Override
+        public String toString() {
+            return "UpdateCheckpoints[" + pool + ", " + values.keySet() + (clear ? ", clear]" : "]");
+        }
+    }
 
     /** Switches to newer rules for applying the log. No effect if these or later rules are already in use. */
     record RaiseRules(RulesVersion to) implements Command {}

@@ -33,8 +33,30 @@ public sealed interface CommandResult {
             long seq,
             long nonce,
             RenewalHandle renewalHandle,
-            Optional<IncarnationInfo> supersededBy)
-            implements CommandResult {}
+            Optional<IncarnationInfo> supersededBy,
+            CheckInExtras extras)
+            implements CommandResult {
+
+        /** The same result with other extras and another handle. */
+        public CheckInResult with(CheckInExtras newExtras, RenewalHandle newHandle) {
+            return new CheckInResult(
+                    pool,
+                    instance,
+                    role,
+                    reason,
+                    validity,
+                    next,
+                    stepDownWithinMillis,
+                    primary,
+                    nextInLine,
+                    paused,
+                    seq,
+                    nonce,
+                    newHandle,
+                    supersededBy,
+                    newExtras);
+        }
+    }
 
     /** The instance has left. Contains the epoch that this ended, if any. */
     record Left(Optional<LeaseEpoch> ended) implements CommandResult {}
@@ -44,6 +66,9 @@ public sealed interface CommandResult {
 
     /** The settings were changed. Contains all settings of the pool. */
     record SettingsApplied(PoolSettings settings) implements CommandResult {}
+
+    /** The checkpoints were changed. Contains all checkpoints of the pool. */
+    record CheckpointsUpdated(CheckpointsView checkpoints) implements CommandResult {}
 
     /**
      * The operation was accepted.
@@ -76,6 +101,10 @@ public sealed interface CommandResult {
 
         public static Rejected unknownInstance(String field, InstanceId id) {
             return of(RejectionReason.UNKNOWN_INSTANCE, field, "an instance of the pool", id.value());
+        }
+
+        static Rejected poolDeleted(PoolName pool) {
+            return of(RejectionReason.POOL_DELETED, "pool", "a pool that is not deleted", pool.value());
         }
 
         static Rejected limitReached(String field, String limit, int value) {
@@ -119,7 +148,9 @@ public sealed interface CommandResult {
         /** A number is out of its bounds. */
         OUT_OF_RANGE,
         /** The primary does not hold the epoch that the request names. */
-        WRONG_EPOCH
+        WRONG_EPOCH,
+        /** The request needs a newer version of the rules than the cluster uses. */
+        UPGRADE_NOT_FINALIZED
     }
 
     /**

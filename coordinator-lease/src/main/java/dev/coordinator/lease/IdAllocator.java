@@ -50,6 +50,15 @@ final class IdAllocator {
         return possiblyGrantedEpochs.stream().anyMatch(lost -> lost.contains(epoch));
     }
 
+    /** Whether the cluster was restored after the time at which {@code epoch} was its highest one. */
+    boolean wasRestoredSince(long epoch) {
+        return !possiblyGrantedEpochs.isEmpty()
+                && epoch
+                        <= possiblyGrantedEpochs
+                                .get(possiblyGrantedEpochs.size() - 1)
+                                .above();
+    }
+
     long nextNonce() {
         return ++lastNonce;
     }

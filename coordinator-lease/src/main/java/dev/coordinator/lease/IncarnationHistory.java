@@ -67,6 +67,22 @@ final class IncarnationHistory {
         return replaced.stream().anyMatch(each -> each.incarnation().equals(run) && seq <= each.lastSeq());
     }
 
+    /**
+     * Stores the sequence number of a replaced incarnation, if it is certainly higher than all before.
+     *
+     * @return whether it is; false also if the last number of that incarnation is no longer known
+     */
+    boolean advanceReplaced(IncarnationId run, long seq) {
+        if (isLate(run, seq)
+                || replaced.stream().noneMatch(each -> each.incarnation().equals(run))) {
+            return false;
+        }
+        replaced = replaced.stream()
+                .map(each -> each.incarnation().equals(run) ? new ReplacedIncarnation(run, seq) : each)
+                .toList();
+        return true;
+    }
+
     boolean isSuperseded(IncarnationId run) {
         return superseded.contains(run);
     }

@@ -164,7 +164,22 @@ final class Instance {
     }
 
     private ClusterTime lostAt() {
-        return new ClusterTime(lastCheckInMillis).plusMillis(pool.settings().leaseTtlMillis());
+        long ttl = pool.settings().leaseTtlMillis();
+        return new ClusterTime(lastCheckInMillis)
+                .plusMillis(isToldLongerInterval() ? Math.max(ttl, StatedLease.INTERVALS_PER_TTL * toldMillis()) : ttl);
+    }
+
+    /**
+     * Whether its last response named a longer delay than a stated lease allows by now. Until it checks in again, that
+     * delay decides when it is stale or lost.
+     */
+    boolean isToldLongerInterval() {
+        return toldMillis() > CheckInScheduler.maxGapMillis(pool.settings().checkInIntervalMillis())
+                && !pool.statedLease().equals(StatedLease.NONE);
+    }
+
+    private long toldMillis() {
+        return nextCheckInMillis - lastCheckInMillis;
     }
 
     private ClusterTime removableAt() {
@@ -255,7 +270,9 @@ final class Instance {
     }
 
     private long staleAtMillis() {
-        return nextCheckInMillis + pool.settings().freshnessMillis() + 1;
+        return nextCheckInMillis
+                + (isToldLongerInterval() ? toldMillis() / 2 : pool.settings().freshnessMillis())
+                + 1;
     }
 
     /** Scheduled time of the next check-in. */

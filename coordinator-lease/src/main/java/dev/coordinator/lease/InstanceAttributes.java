@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * @param address where the application is reached; may be empty; not interpreted
  * @param labels in order of key; not interpreted
  * @param info opaque bytes for operators and tools
+ * @param leaseTtlMillis the lease that it states for its pool; 0 for none
  */
 public record InstanceAttributes(
         boolean electable,
@@ -21,7 +22,8 @@ public record InstanceAttributes(
         int priority,
         String address,
         SortedMap<String, String> labels,
-        Info info) {
+        Info info,
+        long leaseTtlMillis) {
 
     /** Default attributes: electable, priority 0, all others empty. */
     public static final InstanceAttributes DEFAULT =
@@ -33,16 +35,33 @@ public record InstanceAttributes(
                 : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
+    /** Attributes of an instance that states no lease. */
+    public InstanceAttributes(
+            boolean electable,
+            String unelectableReason,
+            int priority,
+            String address,
+            SortedMap<String, String> labels,
+            Info info) {
+        this(electable, unelectableReason, priority, address, labels, info, 0);
+    }
+
+    public InstanceAttributes withLeaseTtl(long millis) {
+        return millis == leaseTtlMillis
+                ? this
+                : new InstanceAttributes(electable, unelectableReason, priority, address, labels, info, millis);
+    }
+
     public InstanceAttributes withElectable(boolean value, String reason) {
-        return new InstanceAttributes(value, reason, priority, address, labels, info);
+        return new InstanceAttributes(value, reason, priority, address, labels, info, leaseTtlMillis);
     }
 
     public InstanceAttributes withPriority(int value) {
-        return new InstanceAttributes(electable, unelectableReason, value, address, labels, info);
+        return new InstanceAttributes(electable, unelectableReason, value, address, labels, info, leaseTtlMillis);
     }
 
     public InstanceAttributes withAddress(String value) {
-        return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info);
+        return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info, leaseTtlMillis);
     }
 
     /** Opaque bytes that an instance reports, for operators and tools. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -171,6 +172,25 @@ public final class LeaseStateMachine {
         return pools.find(name).map(pool -> PoolView.of(pool, time));
     }
 
+    /** Checkpoints of a pool, as a primary would receive them. */
+    public Optional<CheckpointsView> checkpoints(PoolName name) {
+        return pools.find(name).map(pool -> CheckpointsView.of(pool.checkpoints(), idAllocator));
+    }
+
+    /** Lists up to {@code max} pools that have checkpoints, in order of name, starting after {@code after}. */
+    public List<PoolView> listWithCheckpoints(Optional<PoolName> after, int max) {
+        List<PoolView> views = new ArrayList<>();
+        for (Iterator<Pool> rest = pools.withCheckpoints(after).iterator(); rest.hasNext() && views.size() < max; ) {
+            views.add(PoolView.of(rest.next(), time));
+        }
+        return views;
+    }
+
+    /** Size of all checkpoints, as it counts towards {@link ClusterLimits#checkpointBytes}. */
+    public long checkpointBytes() {
+        return pools.checkpointBytes();
+    }
+
     /** Whether the name of a pool ends with a dot and {@code parent}, as {@code eu.shop} does for {@code shop}. */
     public boolean hasPoolBelow(PoolName parent) {
         return pools.hasPoolBelow(parent);
@@ -276,8 +296,9 @@ public final class LeaseStateMachine {
      *
      * @param pools maximum number of pools
      * @param instancesPerPool maximum number of instances that a pool remembers
+     * @param checkpointBytes maximum size of all checkpoints, each with {@link PoolCheckpoints#OVERHEAD_BYTES}
      */
-    public record ClusterLimits(int pools, int instancesPerPool) {
+    public record ClusterLimits(int pools, int instancesPerPool, long checkpointBytes) {
 
         /**
          * Maximum TTL of a lease, for all settings: three times the maximum check-in interval. After a recovery no
@@ -285,7 +306,7 @@ public final class LeaseStateMachine {
          */
         public static final long MAX_LEASE_MILLIS = 3 * 3_600_000L;
 
-        public static final ClusterLimits FIXED = new ClusterLimits(1_000_000, 1_000);
+        public static final ClusterLimits FIXED = new ClusterLimits(1_000_000, 1_000, 64L << 20);
     }
 
     /**
@@ -314,6 +335,7 @@ public final class LeaseStateMachine {
         private final CheckInProcessor checkIns;
         private final LeaveProcessor leaves;
         private final SettingsProcessor settings;
+        private final CheckpointProcessor checkpoints;
         private final ApplyContext context;
         private final Pools pools;
 
@@ -321,7 +343,8 @@ public final class LeaseStateMachine {
             this.context = context;
             this.pools = pools;
             this.idAllocator = context.idAllocator();
-            this.checkIns = new CheckInProcessor(context, pools);
+            this.checkpoints = new CheckpointProcessor(context, pools);
+            this.checkIns = new CheckInProcessor(context, pools, checkpoints);
             this.leaves = new LeaveProcessor(context, pools);
             this.settings = new SettingsProcessor(context, pools);
         }
@@ -342,6 +365,9 @@ public final class LeaseStateMachine {
             if (command instanceof Command.Operate operate) {
                 return operate(operate);
             }
+            if (command instanceof Command.UpdateCheckpoints update) {
+                return checkpoints.update(update);
+            }
             if (command instanceof Command.RaiseRules raise) {
                 idAllocator.raiseRules(raise.to());
                 return CommandResult.BARRIER_PASSED;
@@ -359,6 +385,9 @@ public final class LeaseStateMachine {
             }
             CommandResult commandResult =
                     new OperationProcessor(context, known.get(), operate.requester()).process(operate.operation());
+            if (operate.operation() instanceof Operation.Delete) {
+                pools.setCheckpoints(known.get(), PoolCheckpoints.NONE);
+            }
             pools.reschedule(context, known.get());
             return commandResult;
         }

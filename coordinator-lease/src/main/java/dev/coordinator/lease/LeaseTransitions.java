@@ -112,6 +112,38 @@ final class LeaseTransitions {
         return vacancy;
     }
 
+    /**
+     * Ends the lease of a replaced incarnation that has stopped. Its instance stays primary with the new incarnation,
+     * unless that one can't take over or the lease was to move.
+     */
+    void endLeaseOfPredecessor(Instance instance, Trigger how) {
+        LeaseState.Vacant vacancy = endLeaseOfReplacedRun(instance, how);
+        if (mayTakeOver(instance, vacancy)
+                && instance.isFresh(context.now())
+                && ranking().mayBecomePrimary(instance)) {
+            designate(instance, vacancy, vacancy.trigger(), pool.lastPrimary());
+        } else {
+            fillVacancy();
+        }
+    }
+
+    /** Ends the lease of an earlier incarnation of the instance. If the lease was to move, the instance ranks last. */
+    LeaseState.Vacant endLeaseOfReplacedRun(Instance instance, Trigger how) {
+        boolean wasToMove =
+                pool.leaseState() instanceof LeaseState.Draining draining && draining.cause() != DrainCause.UNELECTABLE;
+        LeaseState.Vacant vacancy = endLease(how);
+        if (wasToMove) {
+            yieldForOneInterval(instance);
+        }
+        return vacancy;
+    }
+
+    /** Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move. */
+    boolean mayTakeOver(Instance instance, LeaseState.Vacant vacancy) {
+        return vacancy.target().filter(target -> !target.equals(instance.id())).isEmpty()
+                && !instance.isYielding(context.now());
+    }
+
     /** Ends the incarnation of an instance, and revokes its handle. */
     void endIncarnation(Instance instance) {
         context.idAllocator().revokeHandle(instance);

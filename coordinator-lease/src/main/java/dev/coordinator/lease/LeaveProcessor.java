@@ -30,6 +30,10 @@ final class LeaveProcessor {
         }
         Instance instance = remembered.get();
         if (!leave.incarnation().equals(instance.incarnation())) {
+            Optional<LeaseEpoch> held = pool.epochHeldBy(leave.instance(), leave.incarnation());
+            if (held.isPresent() && !leave.incarnation().isBare() && context.usesRules(RulesVersion.V3)) {
+                return leaveAsPredecessor(instance, leave, held);
+            }
             RejectionReason why = leave.incarnation().isBare()
                     ? RejectionReason.INCARNATION_REQUIRED
                     : RejectionReason.WRONG_INCARNATION;
@@ -46,6 +50,17 @@ final class LeaveProcessor {
             return CommandResult.Rejected.staleSequence(leave.seq(), instance.seq());
         }
         return endIncarnation(pool, instance, leave.seq());
+    }
+
+    /** A replaced incarnation still holds the lease, as in a reload. It has stopped, because it leaves. */
+    private CommandResult leaveAsPredecessor(Instance instance, Command.Leave leave, Optional<LeaseEpoch> held) {
+        if (instance.incarnationHistory().isLate(leave.incarnation(), leave.seq())) {
+            return CommandResult.Rejected.of(
+                    RejectionReason.STALE_SEQUENCE, "seq", "above the last one applied", Long.toString(leave.seq()));
+        }
+        new LeaseTransitions(context, instance.pool()).endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.LEFT));
+        pools.reschedule(context, instance.pool());
+        return new CommandResult.Left(held);
     }
 
     private CommandResult endIncarnation(Pool pool, Instance instance, long seq) {

@@ -33,11 +33,7 @@ final class OperationProcessor {
             return delete();
         }
         if (pool.leaseState() instanceof LeaseState.Deleted) {
-            return CommandResult.Rejected.of(
-                    RejectionReason.POOL_DELETED,
-                    "pool",
-                    "a pool that is not deleted",
-                    pool.name().value());
+            return CommandResult.Rejected.poolDeleted(pool.name());
         }
         if (operation instanceof Operation.Switchover switchover) {
             return switchOver(switchover);

@@ -37,6 +37,8 @@ final class Pool {
     private Optional<ScheduledSwitchover> scheduledSwitchover = Optional.empty();
     private ClusterTime failbackNotBefore = ClusterTime.ZERO;
     private List<DualClaim> dualClaims = List.of();
+    private PoolCheckpoints checkpoints = PoolCheckpoints.NONE;
+    private StatedLease statedLease = StatedLease.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
 
     Pool(PoolName name, LeaseState leaseState) {
@@ -46,8 +48,9 @@ final class Pool {
 
     static Pool from(PoolSnapshot snapshot) {
         Pool pool = new Pool(snapshot.name(), snapshot.leaseState());
-        pool.settingsOverrides = snapshot.settingsOverrides();
-        pool.settings = snapshot.settingsOverrides().effective();
+        pool.statedLease = snapshot.statedLease();
+        pool.setSettingsOverrides(snapshot.settingsOverrides());
+        pool.checkpoints = snapshot.checkpoints();
         pool.lastPrimary = snapshot.lastPrimary();
         pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
         pool.pause = snapshot.pause();
@@ -71,7 +74,9 @@ final class Pool {
                 failbackNotBefore,
                 dualClaims,
                 changeHistory.toList(),
-                instances.stream().map(Instance::snapshot).toList());
+                instances.stream().map(Instance::snapshot).toList(),
+                checkpoints,
+                statedLease);
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
@@ -203,7 +208,17 @@ final class Pool {
 
     void setSettingsOverrides(SettingsOverrides newSet) {
         settingsOverrides = newSet;
-        settings = newSet.effective();
+        settings = statedLease.below(newSet).effective();
+    }
+
+    void setStatedLease(StatedLease newLease) {
+        statedLease = newLease;
+        setSettingsOverrides(settingsOverrides);
+    }
+
+    /** Only for {@link Pools}, which counts their size. */
+    void setCheckpoints(PoolCheckpoints newCheckpoints) {
+        checkpoints = newCheckpoints;
     }
 
     void removeForgottenInstances(ApplyContext context) {
@@ -216,11 +231,12 @@ final class Pool {
         });
     }
 
-    /** Resets everything but the name. */
+    /** Resets everything but the name and the checkpoints, which {@link Pools} removes. */
     void clear(ApplyContext context, LeaseState newLeaseState) {
         instances.forEach(context.idAllocator()::unregister);
         instances.clear();
         changeHistory.clear();
+        statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
         leaseState = newLeaseState;
         lastPrimary = Optional.empty();
@@ -271,6 +287,13 @@ final class Pool {
         return leaseGrant != null
                 && leaseGrant.primary().equals(instance.id())
                 && leaseGrant.incarnation().equals(instance.incarnation());
+    }
+
+    /** Epoch that this run holds, even if another incarnation has replaced it. */
+    Optional<LeaseEpoch> epochHeldBy(InstanceId id, IncarnationId run) {
+        return Optional.ofNullable(grant())
+                .filter(held -> held.primary().equals(id) && held.incarnation().equals(run))
+                .map(LeaseGrant::epoch);
     }
 
     /** Whether any incarnation of this instance holds the lease. */
@@ -341,9 +364,11 @@ final class Pool {
                 && !(leaseState instanceof LeaseState.Deleted);
     }
 
-    /** Whether it has instances or settings. */
+    /** Whether it has instances, settings of an operator or checkpoints. */
     boolean isInUse() {
-        return !instances.isEmpty() || !settingsOverrides.equals(SettingsOverrides.NONE);
+        return !instances.isEmpty()
+                || !settingsOverrides.equals(SettingsOverrides.NONE)
+                || !checkpoints.values().isEmpty();
     }
 
     Optional<Instance> instance(InstanceId id) {
@@ -392,6 +417,14 @@ final class Pool {
 
     SettingsOverrides settingsOverrides() {
         return settingsOverrides;
+    }
+
+    PoolCheckpoints checkpoints() {
+        return checkpoints;
+    }
+
+    StatedLease statedLease() {
+        return statedLease;
     }
 
     List<Change> history() {

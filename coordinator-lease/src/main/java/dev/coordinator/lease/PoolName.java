@@ -56,7 +56,7 @@ public record PoolName(String value) implements Comparable<PoolName> {
             }
         }
 
-        private static boolean allowed(char c) {
+        static boolean allowed(char c) {
             return (c >= 'a' && c <= 'z')
                     || (c >= 'A' && c <= 'Z')
                     || (c >= '0' && c <= '9')

@@ -24,6 +24,7 @@ import java.util.SortedMap;
  * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE}
  * @param dualClaims the latest dual claims, oldest first
  * @param idle whether all instances have left in order, so that none wants the lease
+ * @param ownSettings the settings that an operator has set
  */
 public record PoolView(
         PoolName name,
@@ -45,7 +46,10 @@ public record PoolView(
         List<InstanceView> notableInstances,
         List<DualClaim> dualClaims,
         Optional<Change> lastChange,
-        boolean idle) {
+        boolean idle,
+        SettingsOverrides ownSettings,
+        TimingSource timingSource,
+        PoolCheckpoints checkpoints) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -87,7 +91,32 @@ public record PoolView(
                 notable,
                 pool.dualClaims(),
                 pool.lastLeaseChange(),
-                pool.isIdle());
+                pool.isIdle(),
+                pool.settingsOverrides(),
+                TimingSource.of(pool),
+                pool.checkpoints());
+    }
+
+    /** Origin of the interval, the TTL and the safety margin of a pool. */
+    public enum TimingSource {
+        /** The defaults. */
+        DEFAULT,
+        /** An operator has set at least one of them. */
+        OPERATOR,
+        /** Instances state the lease. */
+        APPLICATION,
+        /** The default of a development node. */
+        NODE;
+
+        static TimingSource of(Pool pool) {
+            if (pool.settingsOverrides().hasTiming()) {
+                return OPERATOR;
+            }
+            if (pool.statedLease().ttlMillis() == 0) {
+                return DEFAULT;
+            }
+            return pool.statedLease().isNodeDefault() ? NODE : APPLICATION;
+        }
     }
 
     private static long grantsNothingFor(Pool pool, ClusterTime now) {

@@ -25,10 +25,12 @@ final class Pools {
     /** Names that contain a dot, each written backwards, so that names with the same end are neighbours. */
     private final TreeSet<String> dottedBackwards = new TreeSet<>();
 
+    private final TreeMap<String, Pool> withCheckpoints = new TreeMap<>();
     private final DeadlineQueue due = new DeadlineQueue();
     private final ClusterLimits clusterLimits;
     private final ClusterTime quietUntil;
     private final List<IncrementalSnapshot> snapshots = new ArrayList<>(0);
+    private long checkpointBytes;
 
     /** Creates an empty set. Pools that are created before {@code quietUntil} grant no lease until then. */
     Pools(ClusterLimits clusterLimits, ClusterTime quietUntil) {
@@ -52,7 +54,34 @@ final class Pools {
 
     void restore(Pool pool, ClusterTime now) {
         add(pool);
+        countCheckpoints(pool);
         schedule(pool, now);
+    }
+
+    void setCheckpoints(Pool pool, PoolCheckpoints checkpoints) {
+        checkpointBytes -= PoolCheckpoints.storedBytes(pool.checkpoints().values());
+        withCheckpoints.remove(pool.name().value());
+        pool.setCheckpoints(checkpoints);
+        countCheckpoints(pool);
+    }
+
+    private void countCheckpoints(Pool pool) {
+        if (!pool.checkpoints().values().isEmpty()) {
+            checkpointBytes += PoolCheckpoints.storedBytes(pool.checkpoints().values());
+            withCheckpoints.put(pool.name().value(), pool);
+        }
+    }
+
+    /** Size of all checkpoints, as it counts towards the limit of the cluster. */
+    long checkpointBytes() {
+        return checkpointBytes;
+    }
+
+    /** Pools that have checkpoints, in order of name, after {@code last}. */
+    Collection<Pool> withCheckpoints(Optional<PoolName> last) {
+        return withCheckpoints
+                .tailMap(last.map(PoolName::value).orElse(""), false)
+                .values();
     }
 
     private void add(Pool pool) {

@@ -121,7 +121,9 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 pool.failbackNotBefore(),
                 pool.dualClaims(),
                 history,
-                Pool.from(pool).instances().stream().map(Instance::recover).toList());
+                Pool.from(pool).instances().stream().map(Instance::recover).toList(),
+                pool.checkpoints(),
+                pool.statedLease());
     }
 
     private Change recoveryChange(PoolSnapshot pool, Trigger trigger) {

@@ -15,7 +15,12 @@ public enum RulesVersion {
      * count as a duplicate id. Changes contain the time since the last check-in of the previous primary, and report a
      * switchover that was dropped because the primary is eligible again.
      */
-    V2(2);
+    V2(2),
+    /**
+     * Pools have checkpoints. An application can state its lease. A replaced incarnation ends its own lease when it
+     * leaves or reports that it has stopped.
+     */
+    V3(3);
 
     private final int number;
 
@@ -29,7 +34,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V2;
+        return V3;
     }
 
     /**
@@ -51,7 +56,7 @@ public enum RulesVersion {
         return number;
     }
 
-    boolean isAtLeast(RulesVersion other) {
+    public boolean isAtLeast(RulesVersion other) {
         return number >= other.number;
     }
 }

@@ -32,6 +32,25 @@ public record SettingsOverrides(
             Optional.empty(),
             OptionalLong.empty());
 
+    static SettingsOverrides ofTiming(long checkInIntervalMillis, long leaseTtlMillis) {
+        return new SettingsOverrides(
+                OptionalLong.of(checkInIntervalMillis),
+                OptionalLong.of(leaseTtlMillis),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                OptionalInt.empty(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                OptionalLong.empty());
+    }
+
+    /** Whether they contain the interval, the TTL or the safety margin. */
+    boolean hasTiming() {
+        return checkInIntervalMillis.isPresent() || leaseTtlMillis.isPresent() || safetyMarginMillis.isPresent();
+    }
+
     /** Merges these overrides with {@code earlier} ones, which have lower precedence. */
     public SettingsOverrides over(SettingsOverrides earlier) {
         return new SettingsOverrides(

@@ -22,7 +22,8 @@ final class SettingsProcessor {
     /** Dry run: returns the rejection or the resulting settings, and changes nothing. */
     static CommandResult preview(Pools pools, PoolName name, SettingsOverrides change) {
         Optional<Pool> known = pools.find(name);
-        PoolSettings after = change.over(known.map(Pool::settingsOverrides).orElse(SettingsOverrides.NONE))
+        PoolSettings after = known.map(pool -> pool.statedLease().below(overridesAfter(pool, change)))
+                .orElse(change)
                 .effective();
         List<Violation> violations = SettingsValidator.violationsOf(after);
         if (!violations.isEmpty()) {
@@ -33,13 +34,26 @@ final class SettingsProcessor {
                 : new CommandResult.SettingsApplied(after);
     }
 
+    /**
+     * An operator who sets a part of the timing keeps the rest of a stated lease. But a change that is valid only
+     * without that lease is accepted, too: what an instance states must not block an operator.
+     */
+    private static SettingsOverrides overridesAfter(Pool pool, SettingsOverrides change) {
+        SettingsOverrides own = change.over(pool.settingsOverrides());
+        SettingsOverrides kept = change.over(pool.statedLease().below(pool.settingsOverrides()));
+        return change.hasTiming()
+                        && SettingsValidator.violationsOf(kept.effective()).isEmpty()
+                ? kept
+                : own;
+    }
+
     CommandResult apply(Command.SetPoolSettings command) {
         CommandResult foreseen = preview(pools, command.pool(), command.overrides());
         if (foreseen instanceof CommandResult.Rejected) {
             return foreseen;
         }
         Pool pool = pools.find(command.pool()).orElseGet(() -> pools.create(context, command.pool()));
-        pool.setSettingsOverrides(command.overrides().over(pool.settingsOverrides()));
+        pool.setSettingsOverrides(overridesAfter(pool, command.overrides()));
         Trigger trigger = Trigger.requestedBy(command.requester(), ChangeCause.REQUESTED);
         pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
         LeaseTransitions transitions = new LeaseTransitions(context, pool);

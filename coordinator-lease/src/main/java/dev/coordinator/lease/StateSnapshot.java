@@ -56,7 +56,9 @@ public record StateSnapshot(
             ClusterTime failbackNotBefore,
             List<DualClaim> dualClaims,
             List<Change> history,
-            List<InstanceSnapshot> instances) {
+            List<InstanceSnapshot> instances,
+            PoolCheckpoints checkpoints,
+            StatedLease statedLease) {
 
         public PoolSnapshot {
             dualClaims = List.copyOf(dualClaims);

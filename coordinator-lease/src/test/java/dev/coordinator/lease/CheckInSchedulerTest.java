@@ -74,14 +74,18 @@ final class CheckInSchedulerTest {
     }
 
     @Test
-    void newRunChecksInAtTheDeadlineOfItsPredecessor() {
+    void newRunChecksInSoonAndAtTheDeadlineOfItsPredecessor() {
         a.checksIn();
         TestInstance fresh = a.run(0xA2);
         scenario.at(100_000);
 
         long nonce = fresh.checksIn().nonce();
 
-        fresh.echoing(nonce).checksIn().checksInExactlyIn(20_000);
+        fresh.echoing(nonce).checksIn().checksInExactlyIn(1_000);
+        scenario.at(115_000);
+        fresh.checksIn().checksInExactlyIn(1_500);
+        scenario.at(119_500);
+        fresh.checksIn().checksInExactlyIn(500);
     }
 
     @Test

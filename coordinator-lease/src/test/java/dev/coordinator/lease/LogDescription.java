@@ -13,6 +13,10 @@ final class LogDescription {
                     + (in.attributes().electable() ? "" : ", unelectable")
                     + (in.reportedEpoch() instanceof ReportedEpoch.Unspecified ? "" : ", " + in.reportedEpoch())
                     + (in.release() ? ", releases" : "")
+                    + in.write().map(write -> ", writes " + write).orElse("")
+                    + (in.attributes().leaseTtlMillis() == 0
+                            ? ""
+                            : ", states " + in.attributes().leaseTtlMillis())
                     + (in.nonce() == 0 ? "" : ", nonce " + in.nonce())
                     + (in.supersedes().isEmpty() ? "" : ", supersedes " + in.supersedes())
                     + (in.mayCreatePool() ? "" : ", creates no pool");
@@ -30,7 +34,8 @@ final class LogDescription {
                             .orElse("")
                     + ", next in " + to.next().millis() + " ms, handle "
                     + to.renewalHandle().number()
-                    + (to.nonce() == 0 ? "" : ", nonce " + to.nonce());
+                    + (to.nonce() == 0 ? "" : ", nonce " + to.nonce())
+                    + (to.extras().equals(CheckInExtras.NONE) ? "" : ", " + to.extras());
         }
         return commandResult.toString();
     }

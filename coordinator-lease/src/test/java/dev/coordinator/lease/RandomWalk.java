@@ -4,10 +4,12 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * Random log entries: a few processes, honest or not, in two pools. Steps of time prefer the moments at which something
@@ -68,7 +70,18 @@ final class RandomWalk {
                                     ? operate()
                                     : processes.get(random.nextInt(PROCESSES)).nextRequest());
         }
+        if (percent(5)) {
+            commands.add(new Command.UpdateCheckpoints(pool(), new TreeMap<>(checkpoints()), percent(20), OPERATOR));
+        }
         return commands;
+    }
+
+    /** Few names and values, so that writes repeat. Some are invalid or too large. */
+    private Map<String, String> checkpoints() {
+        String value = percent(25)
+                ? ""
+                : percent(15) ? "x".repeat(random.nextInt(2_000, 6_000)) : Integer.toString(random.nextInt(3));
+        return Map.of(percent(3) ? "no name" : "k" + random.nextInt(3), value);
     }
 
     void answered(List<Command> commands, List<CommandResult> commandResults) {
@@ -188,6 +201,8 @@ final class RandomWalk {
         private long seq;
         private long nonce;
         private long epoch;
+        private long grantedEpoch;
+        private long statedMillis;
 
         ClientProcess(int number) {
             pool = number < 7 ? POOL : OTHER;
@@ -201,6 +216,7 @@ final class RandomWalk {
             run = bare ? IncarnationId.BARE : new IncarnationId(random.nextLong(1, 1_000_000));
             seq = 0;
             epoch = 0;
+            statedMillis = percent(85) ? 0 : List.of(4_000, 20_000, 200_000).get(random.nextInt(3));
         }
 
         Command nextRequest() {
@@ -217,9 +233,24 @@ final class RandomWalk {
             }
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!percent(12), "")
-                    .withPriority(id.value().equals("b") ? 1 : 0);
+                    .withPriority(id.value().equals("b") ? 1 : 0)
+                    .withLeaseTtl(statedMillis);
             return new Command.CheckIn(
-                    pool, id, run, named(), nonce, seq, instanceAttributes, holding(), percent(7), !percent(10));
+                    pool,
+                    id,
+                    run,
+                    named(),
+                    nonce,
+                    seq,
+                    instanceAttributes,
+                    holding(),
+                    percent(7),
+                    !percent(10),
+                    percent(25)
+                            ? Optional.of(new CheckpointWrite(
+                                    percent(90) ? grantedEpoch : random.nextLong(40), checkpoints()))
+                            : Optional.empty(),
+                    percent(2) ? 10_000 : 0);
         }
 
         private List<IncarnationId> named() {
@@ -241,6 +272,7 @@ final class RandomWalk {
             nonce = checkInResult.nonce();
             renewalHandle = checkInResult.renewalHandle();
             epoch = checkInResult.validity().epoch().map(LeaseEpoch::number).orElse(0L);
+            grantedEpoch = epoch == 0 ? grantedEpoch : epoch;
         }
     }
 }

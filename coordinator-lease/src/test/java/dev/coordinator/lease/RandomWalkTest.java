@@ -112,7 +112,7 @@ final class RandomWalkTest {
                     + pool.map(PoolView::leaseRemainingMillis).orElse(0L)
                     + pool.map(PoolView::grantsNothingForMillis)
                             .orElse(snapshot.quietUntil().millis())
-                    + 80_000;
+                    + 140_000;
             CommandResult.CheckInResult checkInResult;
             long seq = 0;
             long now = machine.time().millis();

@@ -268,7 +268,9 @@ final class RecoveryTest {
                         kept.failbackNotBefore(),
                         kept.dualClaims(),
                         kept.history(),
-                        kept.instances()));
+                        kept.instances(),
+                        PoolCheckpoints.NONE,
+                        StatedLease.NONE));
         StateSnapshot empty = with(
                 paused,
                 new PoolSnapshot(
@@ -282,7 +284,9 @@ final class RecoveryTest {
                         kept.failbackNotBefore(),
                         kept.dualClaims(),
                         kept.history(),
-                        List.of()));
+                        List.of(),
+                        PoolCheckpoints.NONE,
+                        StatedLease.NONE));
 
         assertThat(pool.instances()).isNotEmpty();
         RecoveryComparison.check(stored, paused, WALL);

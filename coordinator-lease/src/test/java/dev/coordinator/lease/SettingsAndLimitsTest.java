@@ -235,7 +235,7 @@ final class SettingsAndLimitsTest {
 
     @Test
     void instancesOfAPoolAreLimited() {
-        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2));
+        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2, 0));
         small.a.checksIn();
         small.b.checksIn();
 
@@ -263,7 +263,7 @@ final class SettingsAndLimitsTest {
 
     @Test
     void shorterRetentionMakesRoomAtOnce() {
-        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2));
+        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2, 0));
         small.a.checksIn();
         small.b.checksIn();
         small.b.leaves();
@@ -306,7 +306,7 @@ final class SettingsAndLimitsTest {
 
     @Test
     void poolsAreLimited() {
-        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2));
+        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2, 0));
         small.a.checksIn();
         PoolName other = new PoolName("other");
 

@@ -10,9 +10,12 @@ import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Invariant that must hold after every log entry. Each keeps the history that it needs. */
 interface StateInvariant {
@@ -36,7 +39,9 @@ interface StateInvariant {
                 new NoOtherIsChosenDuringADrain(),
                 new ACordonedInstanceIsNeverChosen(),
                 new ApplyingDeadlinesEarlyHasNoEffect(),
-                new InstancesAndHandlesAreCounted());
+                new InstancesAndHandlesAreCounted(),
+                new PrimariesSeeConfirmedWrites(),
+                new StatedLeasesDoNotFlap());
     }
 
     /** S2: epochs only rise. */
@@ -162,7 +167,8 @@ interface StateInvariant {
                                         || notTheLease))
                         || checkIn.supersedes().contains(held.grant().incarnation());
             }
-            return command instanceof Command.Leave
+            return (command instanceof Command.Leave leave
+                            && leave.incarnation().equals(held.grant().incarnation()))
                     || (command instanceof Command.Renewal renewal
                             && renewal.reportedEpoch() instanceof ReportedEpoch.None);
         }
@@ -394,6 +400,121 @@ interface StateInvariant {
                     .doesNotHaveDuplicates()
                     .allMatch(renewalHandle ->
                             renewalHandle.number() <= walkStep.after().lastHandle());
+        }
+    }
+
+    /**
+     * Checkpoints: the state contains exactly the confirmed writes, in order; each grant delivers them; only the holder
+     * of an epoch changes them. Follows the results, independently of the rules.
+     */
+    final class PrimariesSeeConfirmedWrites implements StateInvariant {
+
+        private final Map<PoolName, Map<String, String>> expected = new HashMap<>();
+        private final Map<PoolName, Long> newestEpochs = new HashMap<>();
+        private final Map<Long, String> holders = new HashMap<>();
+        private final Set<CheckpointWrite> applied = new HashSet<>();
+
+        @Override
+        public void check(WalkStep walkStep) {
+            for (int i = 0; i < walkStep.commands().size(); i++) {
+                follow(walkStep.commands().get(i), walkStep.commandResults().get(i));
+            }
+            expected.forEach((name, values) -> assertThat(WalkStep.pool(walkStep.after(), name)
+                            .<Map<String, String>>map(pool -> pool.checkpoints().values())
+                            .orElse(Map.of()))
+                    .isEqualTo(values));
+            assertThat(walkStep.machine().checkpointBytes())
+                    .isEqualTo(expected.values().stream()
+                            .mapToLong(values -> PoolCheckpoints.storedBytes(new TreeMap<>(values)))
+                            .sum());
+            assertThat(walkStep.machine().listWithCheckpoints(Optional.empty(), 10))
+                    .hasSize((int) expected.values().stream()
+                            .filter(values -> !values.isEmpty())
+                            .count());
+        }
+
+        private void follow(Command command, CommandResult result) {
+            if (command instanceof Command.UpdateCheckpoints update
+                    && result instanceof CommandResult.CheckpointsUpdated) {
+                if (update.clear()) {
+                    valuesOf(update.pool()).clear();
+                }
+                write(update.pool(), update.values());
+            } else if (command instanceof Command.Operate operate && operate.operation() instanceof Operation.Delete) {
+                valuesOf(operate.pool()).clear();
+            } else if (result instanceof CommandResult.CheckInResult answer) {
+                follow(command, answer);
+            }
+        }
+
+        private void follow(Command command, CommandResult.CheckInResult answer) {
+            if (command instanceof Command.CheckIn checkIn
+                    && answer.extras()
+                            .write()
+                            .filter(CheckpointResult.CONFIRMED::equals)
+                            .isPresent()) {
+                CheckpointWrite write = checkIn.write().orElseThrow();
+                assertThat(holders.get(write.epoch())).isEqualTo(answer.pool() + " " + answer.instance());
+                if (answer.extras().checkpoints().isPresent()
+                        && newestEpochs.getOrDefault(answer.pool(), 0L) == write.epoch()
+                        && isApplied(answer, write)) {
+                    write(answer.pool(), write.values());
+                    applied.add(write);
+                }
+                assertThat(applied)
+                        .as("a confirmed write is applied, now or earlier")
+                        .contains(write);
+            }
+            Optional<Map<String, String>> delivered =
+                    answer.extras().checkpoints().map(CheckpointsView::values);
+            if (answer.reason() == RoleReason.GRANTED) {
+                long epoch = answer.validity().epoch().orElseThrow().number();
+                newestEpochs.put(answer.pool(), epoch);
+                holders.put(epoch, answer.pool() + " " + answer.instance());
+                delivered = Optional.of(delivered.orElse(Map.of()));
+            }
+            delivered.ifPresent(values -> assertThat(values).isEqualTo(valuesOf(answer.pool())));
+        }
+
+        /** A repetition that gets a new grant has checkpoints in its response, too, but changes none. */
+        private static boolean isApplied(CommandResult.CheckInResult answer, CheckpointWrite write) {
+            Map<String, String> delivered =
+                    answer.extras().checkpoints().orElseThrow().values();
+            return answer.reason() != RoleReason.GRANTED
+                    || write.values().entrySet().stream()
+                            .allMatch(each -> each.getValue().equals(delivered.getOrDefault(each.getKey(), "")));
+        }
+
+        private void write(PoolName pool, Map<String, String> changes) {
+            valuesOf(pool).putAll(changes);
+            valuesOf(pool).values().removeIf(String::isEmpty);
+        }
+
+        private Map<String, String> valuesOf(PoolName pool) {
+            return expected.computeIfAbsent(pool, name -> new HashMap<>());
+        }
+    }
+
+    /** A stated lease never overrides an operator, leaves the settings valid, and stays until its time. */
+    final class StatedLeasesDoNotFlap implements StateInvariant {
+
+        @Override
+        public void check(WalkStep walkStep) {
+            for (PoolSnapshot after : walkStep.after().pools()) {
+                PoolSettings settings = Pool.from(after).settings();
+                assertThat(SettingsValidator.violationsOf(settings)).isEmpty();
+                if (after.settingsOverrides().hasTiming()) {
+                    assertThat(settings).isEqualTo(after.settingsOverrides().effective());
+                }
+                if (changesOf(walkStep, after.name(), ChangeKind.POOL_DELETED, ChangeKind.POOL_REMOVED)
+                        .isEmpty()) {
+                    WalkStep.pool(walkStep.before(), after.name())
+                            .map(PoolSnapshot::statedLease)
+                            .filter(before ->
+                                    before.keptUntil().isAfter(walkStep.after().time()))
+                            .ifPresent(before -> assertThat(after.statedLease()).isEqualTo(before));
+                }
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ final class WalkCoverage {
     private final Set<ChangeKind> kinds = EnumSet.noneOf(ChangeKind.class);
     private final Set<ChangeCause> causes = EnumSet.noneOf(ChangeCause.class);
     private final Set<Role> roles = EnumSet.noneOf(Role.class);
+    private final Set<CheckpointResult.WriteOutcome> writes = EnumSet.noneOf(CheckpointResult.WriteOutcome.class);
     private final Set<RoleReason> reasons = EnumSet.noneOf(RoleReason.class);
     private final Set<RejectionReason> rejectionReasons = EnumSet.noneOf(RejectionReason.class);
     private final Set<RankedCandidate.Verdict> verdicts = EnumSet.noneOf(RankedCandidate.Verdict.class);
@@ -29,6 +30,7 @@ final class WalkCoverage {
             if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
                 roles.add(checkInResult.role());
                 reasons.add(checkInResult.reason());
+                checkInResult.extras().write().ifPresent(write -> writes.add(write.outcome()));
             } else if (commandResult instanceof CommandResult.Rejected rejected) {
                 rejectionReasons.add(rejected.reason());
             }
@@ -41,6 +43,7 @@ final class WalkCoverage {
         assertThat(roles).containsExactly(Role.values());
         assertThat(reasons).containsExactly(RoleReason.values());
         assertThat(verdicts).containsExactly(RankedCandidate.Verdict.values());
-        assertThat(rejectionReasons).isEqualTo(EnumSet.complementOf(EnumSet.of(RejectionReason.LIMIT_REACHED)));
+        assertThat(rejectionReasons).containsExactly(RejectionReason.values());
+        assertThat(writes).isEqualTo(EnumSet.complementOf(EnumSet.of(CheckpointResult.WriteOutcome.CLUSTER_FULL)));
     }
 }

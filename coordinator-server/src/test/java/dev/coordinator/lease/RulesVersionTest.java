@@ -28,17 +28,17 @@ final class RulesVersionTest {
         PoolScenario scenario = by(RulesVersion.V1);
 
         scenario.does(NEWEST);
-        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.V2);
+        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.latest());
 
         scenario.does(new Command.RaiseRules(RulesVersion.V1));
-        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.V2);
+        assertThat(scenario.machine.rules()).isEqualTo(RulesVersion.latest());
     }
 
     @Test
     void unknownVersionIsRejected() {
         assertThat(RulesVersion.of(RulesVersion.latestNumber())).isEqualTo(RulesVersion.latest());
         assertThatThrownBy(() -> RulesVersion.of(RulesVersion.latestNumber() + 1))
-                .hasMessage("this release supports versions 1 to 2 of the lease rules, not version 3");
+                .hasMessage("this release supports versions 1 to 3 of the lease rules, not version 4");
     }
 
     @Test

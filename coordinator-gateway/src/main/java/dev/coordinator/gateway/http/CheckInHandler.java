@@ -97,7 +97,7 @@ final class CheckInHandler implements Route.Handler {
         void begin() {
             longPolls.add(longPoll);
             Metadata headers = CallerHeaders.of(gatewayRequest);
-            if (maxWaitMillis >= PATIENT_MILLIS && !checkIn.getRelease()) {
+            if (maxWaitMillis >= PATIENT_MILLIS && !checkIn.getRelease() && !checkIn.hasCheckpointWrite()) {
                 headers.put(CallerHeaders.PATIENT, "");
             }
             Runnable cancel = RpcHandler.call(
@@ -207,7 +207,7 @@ final class CheckInHandler implements Route.Handler {
                 case ROLE_UNELECTABLE -> response.getReason() != RoleReason.ROLE_REASON_EPOCH_ENDED;
                 default -> false;
             };
-            return !waits;
+            return !waits || response.hasCheckpointWrite();
         }
 
         /**
@@ -260,7 +260,8 @@ final class CheckInHandler implements Route.Handler {
                         .setReason(RoleReason.ROLE_REASON_EPOCH_ENDED)
                         .setEpoch(0)
                         .setLeaseValidMs(0)
-                        .clearSignedFencingToken();
+                        .clearSignedFencingToken()
+                        .clearCheckpoints();
             } else if (response.getRole() == Role.ROLE_STANDBY) {
                 delayed.setReason(reason(pool, instance));
             }

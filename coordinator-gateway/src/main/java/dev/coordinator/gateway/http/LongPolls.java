@@ -129,6 +129,7 @@ public final class LongPolls {
                         CHANGE_KIND_SWITCHOVER_SCHEDULED,
                         CHANGE_KIND_SWITCHOVER_BEGUN,
                         CHANGE_KIND_SWITCHOVER_DROPPED,
+                        CHANGE_KIND_CHECKPOINTS_CHANGED,
                         CHANGE_KIND_UNSPECIFIED,
                         UNRECOGNIZED -> false;
             };

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.Route.PathTemplate;
 import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
@@ -46,6 +47,7 @@ record RpcRoute(
             LeaseServiceGrpc.getServiceDescriptor(),
             PoolServiceGrpc.getServiceDescriptor(),
             PoolOperationsServiceGrpc.getServiceDescriptor(),
+            CheckpointServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
             ClusterOperationsServiceGrpc.getServiceDescriptor(),
             ClusterUpgradeServiceGrpc.getServiceDescriptor());

@@ -1,11 +1,15 @@
 package dev.coordinator.lease.scenario;
 
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.RenewalHandle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Parser of a check-in, clause by clause. */
 final class ScenarioCheckIn {
@@ -14,6 +18,7 @@ final class ScenarioCheckIn {
     private final List<IncarnationId> supersedes = new ArrayList<>();
     private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
     private RenewalHandle renewalHandle;
+    private Optional<CheckpointWrite> write = Optional.empty();
     private boolean release;
     private boolean answerLost;
     private boolean mayCreatePool = true;
@@ -67,6 +72,12 @@ final class ScenarioCheckIn {
             do {
                 supersedes.add(ScenarioRoles.run(clause, clause.take("a run")));
             } while (!clause.isAtEnd());
+        } else if (clause.accept("writing", "as")) {
+            write = Optional.of(new CheckpointWrite(clause.number("an epoch"), checkpoints(clause)));
+        } else if (clause.accept("stating", "nothing")) {
+            sender.instanceAttributes = sender.instanceAttributes.withLeaseTtl(0);
+        } else if (clause.accept("stating")) {
+            sender.instanceAttributes = sender.instanceAttributes.withLeaseTtl(clause.span("a lease"));
         } else if (clause.accept("echoing")) {
             nonce = clause.accept("its", "nonce") ? sender.nonce() : clause.number("a nonce");
         } else if (clause.accept("making", "no", "pool")) {
@@ -75,6 +86,21 @@ final class ScenarioCheckIn {
             return false;
         }
         return true;
+    }
+
+    /** Parses the rest of a clause: {@code name=value} each, where {@code x*9} stands for nine times x. */
+    static SortedMap<String, String> checkpoints(TokenReader clause) {
+        SortedMap<String, String> values = new TreeMap<>();
+        while (!clause.isAtEnd()) {
+            String[] parts = clause.take("a checkpoint").split("=", 2);
+            if (parts.length != 2) {
+                throw clause.complaint("a checkpoint is name=value");
+            }
+            values.put(
+                    parts[0],
+                    parts[1].startsWith("x*") ? "x".repeat(Integer.parseInt(parts[1].substring(2))) : parts[1]);
+        }
+        return values;
     }
 
     boolean isAnswerLost() {
@@ -92,7 +118,9 @@ final class ScenarioCheckIn {
                 sender.instanceAttributes,
                 reportedEpoch,
                 release,
-                mayCreatePool);
+                mayCreatePool,
+                write,
+                0);
     }
 
     Command renewal(TokenReader tokenReader) {

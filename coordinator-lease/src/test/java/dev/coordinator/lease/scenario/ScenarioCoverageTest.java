@@ -50,7 +50,7 @@ final class ScenarioCoverageTest {
         assertThat(kinds).isEqualTo(EnumSet.complementOf(EnumSet.of(ChangeKind.QUIETED)));
         assertThat(causes).containsExactly(ChangeCause.values());
         assertThat(verdicts).containsExactly(RankedCandidate.Verdict.values());
-        assertThat(rejectionReasons).isEqualTo(EnumSet.complementOf(EnumSet.of(RejectionReason.LIMIT_REACHED)));
+        assertThat(rejectionReasons).containsExactly(RejectionReason.values());
         assertThat(drains).containsExactly(DrainCause.values());
         assertThat(steps)
                 .contains(

@@ -5,6 +5,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.SettingsOverrides;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,14 @@ final class ScenarioOperation {
         }
         if (!clauses.isEmpty()) {
             throw clauses.get(0).unknown();
+        }
+        if (first.accept("finalizes")) {
+            first.end();
+            return new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber()));
+        }
+        boolean clears = first.accept("clears");
+        if (clears || first.accept("writes")) {
+            return new Command.UpdateCheckpoints(pool, ScenarioCheckIn.checkpoints(first), clears, requester);
         }
         Operation operation = operation(first);
         first.end();

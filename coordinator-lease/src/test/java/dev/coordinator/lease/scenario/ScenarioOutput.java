@@ -4,6 +4,8 @@ import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.RankedCandidate;
 import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CheckInExtras;
+import dev.coordinator.lease.CheckpointsView;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.Violation;
@@ -52,6 +54,9 @@ final class ScenarioOutput {
                                             operationAccepted.withinMillis().getAsLong())
                             : "");
         }
+        if (commandResult instanceof CommandResult.CheckpointsUpdated updated) {
+            return senderName + ": done; " + checkpoints(updated.checkpoints());
+        }
         if (commandResult instanceof CommandResult.Rejected rejected) {
             return senderName + ": refused (" + words(rejected.reason()) + "): " + refusal(rejected.violations());
         }
@@ -90,7 +95,24 @@ final class ScenarioOutput {
         if (!checkInResult.nextInLine().isEmpty()) {
             line.append("; in line ").append(names(checkInResult.nextInLine()));
         }
-        return line.toString();
+        CheckInExtras extras = checkInResult.extras();
+        extras.write()
+                .ifPresent(write -> line.append("; write ")
+                        .append(words(write.outcome()))
+                        .append(write.message().isEmpty() ? "" : " (" + write.message() + ")"));
+        extras.checkpoints().ifPresent(view -> line.append("; ").append(checkpoints(view)));
+        return line + (extras.leaseTtlNotice().isEmpty() ? "" : "; " + extras.leaseTtlNotice());
+    }
+
+    private static String checkpoints(CheckpointsView view) {
+        return "checkpoints "
+                + view.values().entrySet().stream()
+                        .map(each -> each.getKey() + "="
+                                + (each.getValue().length() > 20
+                                        ? "x*" + each.getValue().length()
+                                        : each.getValue()))
+                        .toList()
+                + (view.mayBeOld() ? ", may be old" : "");
     }
 
     /** The primary as all see it, unless it is the receiver. */

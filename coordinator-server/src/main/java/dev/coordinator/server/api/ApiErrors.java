@@ -186,7 +186,8 @@ final class ApiErrors {
 
     private static String details(CommandResult.Rejected rejected, Violation why, String value) {
         return switch (rejected.reason()) {
-            case LIMIT_REACHED -> why.limit() + ", and there are " + value;
+            case LIMIT_REACHED, UPGRADE_NOT_FINALIZED ->
+                why.limit() + (value.isEmpty() ? "" : ", and there are " + value);
             case UNKNOWN_POOL, UNKNOWN_INSTANCE, NO_PRIMARY, NO_SUCCESSOR, POOL_DELETED, NO_HANDOVER -> value;
             default -> why.field() + " must be " + why.limit() + ", not " + value;
         };
@@ -218,6 +219,7 @@ final class ApiErrors {
                 failedPrecondition("the instance checks in with an incarnation, so this request needs one too");
             case WRONG_INCARNATION -> failedPrecondition("another incarnation uses this instance id");
             case WRONG_EPOCH -> failedPrecondition("the pool has another epoch by now, or none");
+            case UPGRADE_NOT_FINALIZED -> failedPrecondition("the upgrade of the cluster is not finalized");
             case NO_PRIMARY -> failedPrecondition("the pool has no primary");
             case UNFIT_TARGET -> failedPrecondition("the target can't become primary");
             case NO_SUCCESSOR -> failedPrecondition("no other instance is live, electable and not cordoned");

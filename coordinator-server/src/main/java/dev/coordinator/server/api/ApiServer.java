@@ -12,6 +12,7 @@ import dev.coordinator.common.net.TlsHandshakes;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.LocalRoute;
+import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.server.api.CheckInProtoMapper.CheckInJitter;
 import dev.coordinator.server.api.CommandDispatcher.RequestRateLimiter;
 import dev.coordinator.server.api.LeaseEndpoint.CheckInServices;
@@ -35,6 +36,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** API server of a node: gRPC and, if configured, HTTP. Safe for use by any thread. */
@@ -115,7 +117,11 @@ public final class ApiServer {
         authInterceptor = new AuthInterceptor(
                 security, requestRateLimiter, executors, settings.limits().maxConnections());
         ReplicationErrors errors = new ReplicationErrors(nodes.rosterHolder(), state.status());
-        CommandDispatcher commands = new CommandDispatcher(state.commandSubmitter(), errors, requestRateLimiter, meter);
+        CommandDispatcher commands = new CommandDispatcher(
+                new CommandScreen(state, settings.defaultLease(), security.checkpointWrites()),
+                errors,
+                requestRateLimiter,
+                meter);
         QueryExecutor queries = new QueryExecutor(state.stateReader(), errors);
         leases = new LeaseEndpoint(
                 new CheckInServices(
@@ -141,6 +147,7 @@ public final class ApiServer {
                         executors,
                         settings.requiredPools())),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
+                authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
                 authInterceptor.guard(new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors)),
                 authInterceptor.guard(new ClusterOperationEndpoint(
                         settings.self(), nodes, nodeDrain, state.signingContext(), errors, executors)),
@@ -343,9 +350,14 @@ public final class ApiServer {
      * @param access empty: access control is off, and every caller may do everything
      * @param limits counts requests that exceed a limit
      * @param handshakeFailures run after each failed TLS handshake
+     * @param checkpointWrites counts the writes of checkpoints that primaries send
      */
     public record ApiSecurity(
-            Optional<AccessControl> access, Audit audit, LimitMeter limits, Runnable handshakeFailures) {}
+            Optional<AccessControl> access,
+            Audit audit,
+            LimitMeter limits,
+            Runnable handshakeFailures,
+            Consumer<CheckpointResult.WriteOutcome> checkpointWrites) {}
 
     /**
      * Configuration of one node's API server.
@@ -371,5 +383,6 @@ public final class ApiServer {
             String clusterId,
             NodeId self,
             String version,
-            long jitterSeed) {}
+            long jitterSeed,
+            DefaultLease defaultLease) {}
 }

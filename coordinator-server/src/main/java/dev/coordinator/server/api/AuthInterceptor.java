@@ -20,6 +20,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
+import dev.coordinator.v1.UpdateCheckpointsRequest;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -328,7 +329,7 @@ final class AuthInterceptor {
                 ? Optional.empty()
                 : requestRateLimiter.acquireOrReject(
                         caller.quotaKey(),
-                        required.permission() == Permission.READ ? READ_SHARE_PERCENT : OPERATOR_SHARE_PERCENT);
+                        required.permission().changesState() ? OPERATOR_SHARE_PERCENT : READ_SHARE_PERCENT);
     }
 
     /**
@@ -463,12 +464,15 @@ final class AuthInterceptor {
 
         /** Whether requests with this permission belong in the audit log. */
         private static boolean isAudited(RequiredPermission required) {
-            return required.permission() == Permission.OPERATE || required.permission() == Permission.ADMINISTER;
+            return required.permission().changesState();
         }
 
         /** The printer escapes line ends within texts. */
         private static String onOneLine(Message message) {
-            String printed = TextFormat.printer().printToString(message).strip();
+            Message shown = message instanceof UpdateCheckpointsRequest update
+                    ? CheckpointEndpoint.withoutValues(update)
+                    : message;
+            String printed = TextFormat.printer().printToString(shown).strip();
             String whole = LINE_END.matcher(printed).replaceAll(" ");
             return whole.length() <= MAX_CHARACTERS_OF_REQUEST
                     ? whole

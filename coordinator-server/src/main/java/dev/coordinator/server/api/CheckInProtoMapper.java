@@ -1,10 +1,14 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.CheckInExtras;
+import dev.coordinator.lease.CheckpointsView;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointWriteResult;
+import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Successor;
@@ -57,7 +61,23 @@ final class CheckInProtoMapper {
                 .ifPresent(by -> message.setSupersededBy(Successor.newBuilder()
                         .setIncarnation(by.incarnation().bits())
                         .setAddress(by.address())));
+        CheckInExtras extras = checkedIn.extras();
+        if (!extras.equals(CheckInExtras.NONE)) {
+            extras.checkpoints().ifPresent(view -> message.setCheckpoints(checkpoints(view)));
+            extras.write()
+                    .ifPresent(result -> message.setCheckpointWrite(CheckpointWriteResult.newBuilder()
+                            .setOutcome(EnumProtoMapper.outcome(result.outcome()))
+                            .setMessage(result.message())));
+            message.setLeaseTtlNotice(extras.leaseTtlNotice());
+        }
         return message.build();
+    }
+
+    static Checkpoints checkpoints(CheckpointsView view) {
+        return Checkpoints.newBuilder()
+                .putAllValues(view.values())
+                .setMayBeOld(view.mayBeOld())
+                .build();
     }
 
     static LeaveResponse toLeaveResponse(long logIndex, CommandResult.Left left) {

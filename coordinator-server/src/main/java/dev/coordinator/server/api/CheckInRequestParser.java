@@ -5,6 +5,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.IncarnationId;
@@ -13,6 +14,7 @@ import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaveRequest;
@@ -21,6 +23,7 @@ import dev.coordinator.v1.SessionRequest;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -117,6 +120,13 @@ final class CheckInRequestParser {
         violations.requireText("address", request.getAddress(), MAX_TEXT_LENGTH);
         validateLabels(request.getLabelsMap(), violations);
         InfoValidator.validate(request.getInfo(), violations);
+        long ttl = request.getLeaseTtlMs();
+        if (ttl != 0 && (ttl < StatedLease.MIN_MILLIS || ttl > StatedLease.MAX_MILLIS)) {
+            violations.add(
+                    "lease_ttl_ms",
+                    "0, or " + StatedLease.MIN_MILLIS + " to " + StatedLease.MAX_MILLIS + ", not "
+                            + Long.toUnsignedString(ttl));
+        }
     }
 
     private static void validateLabels(Map<String, String> labels, FieldViolations violations) {
@@ -139,7 +149,18 @@ final class CheckInRequestParser {
                 attributes(request),
                 request.hasHoldingEpoch() ? ReportedEpoch.of(request.getHoldingEpoch()) : ReportedEpoch.UNSPECIFIED,
                 request.getRelease(),
-                mayCreatePool);
+                mayCreatePool,
+                write(request),
+                0);
+    }
+
+    /** An invalid write must not fail its check-in, so {@link CommandScreen} validates it. */
+    private static Optional<CheckpointWrite> write(CheckInRequest request) {
+        return request.hasCheckpointWrite()
+                ? Optional.of(new CheckpointWrite(
+                        request.getCheckpointWrite().getEpoch(),
+                        request.getCheckpointWrite().getValuesMap()))
+                : Optional.empty();
     }
 
     private static InstanceAttributes attributes(CheckInRequest request) {
@@ -150,7 +171,8 @@ final class CheckInRequestParser {
                 request.getPriority(),
                 request.getAddress(),
                 new TreeMap<>(request.getLabelsMap()),
-                Info.of(info.toByteArray()));
+                Info.of(info.toByteArray()),
+                request.getLeaseTtlMs());
     }
 
     private static boolean isElectable(CheckInRequest request) {

@@ -11,7 +11,6 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
@@ -70,7 +69,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
         Responder<FinalizeUpgradeResponse> responder = Responder.to(observer, executors);
         FieldViolations violations = new FieldViolations();
         RequestedBy.of(request).validate(violations);
-        QuotaKey quotaKey = Caller.current().quotaKey();
+        Caller caller = Caller.current();
         if (!violations.isEmpty()) {
             responder.fail(ApiErrors.invalidFields(violations));
         } else if (state.status().get().role() != LogStatus.RaftRole.LEADER) {
@@ -79,7 +78,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
             state.stateReader().readLinearizable(LeaseStateMachine::rules, new StateReader.ReadCallback<>() {
                 @Override
                 public void succeeded(long logIndex, RulesVersion inForce) {
-                    finalizeUpgradeFrom(inForce.number(), quotaKey, responder);
+                    finalizeUpgradeFrom(inForce.number(), caller, responder);
                 }
 
                 @Override
@@ -90,7 +89,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
         }
     }
 
-    private void finalizeUpgradeFrom(int inForce, QuotaKey quotaKey, Responder<FinalizeUpgradeResponse> responder) {
+    private void finalizeUpgradeFrom(int inForce, Caller caller, Responder<FinalizeUpgradeResponse> responder) {
         if (inForce >= NEWEST) {
             responder.send(() -> response(inForce, inForce));
             return;
@@ -100,7 +99,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
             responder.fail(obstacle.get());
             return;
         }
-        commands.submit(quotaKey, new Command.RaiseRules(RulesVersion.of(NEWEST)), true, new CommandCallback() {
+        commands.submit(caller, new Command.RaiseRules(RulesVersion.of(NEWEST)), true, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 responder.send(() -> response(inForce, NEWEST));

@@ -11,7 +11,6 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.replication.AdmissionPolicy;
-import dev.coordinator.server.replication.CommandSubmitter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
@@ -23,17 +22,14 @@ import java.util.function.LongSupplier;
 /** Submits validated commands to the log, and responds with their results or errors. */
 final class CommandDispatcher {
 
-    private final CommandSubmitter commandSubmitter;
+    private final CommandScreen screen;
     private final ReplicationErrors errors;
     private final RequestRateLimiter requestRateLimiter;
     private final LimitMeter meter;
 
     CommandDispatcher(
-            CommandSubmitter commandSubmitter,
-            ReplicationErrors errors,
-            RequestRateLimiter requestRateLimiter,
-            LimitMeter meter) {
-        this.commandSubmitter = commandSubmitter;
+            CommandScreen screen, ReplicationErrors errors, RequestRateLimiter requestRateLimiter, LimitMeter meter) {
+        this.screen = screen;
         this.errors = errors;
         this.requestRateLimiter = requestRateLimiter;
         this.meter = meter;
@@ -73,7 +69,7 @@ final class CommandDispatcher {
         boolean urgent = !(caller.origin().byHttp() && caller.origin().isPatient());
         request.ifValid(
                 responder,
-                command -> commandSubmitter.submit(caller.quotaKey(), command, urgent, new CommandCallback() {
+                command -> screen.submit(caller, command, urgent, new CommandCallback() {
                     @Override
                     public void completed(long logIndex, CommandResult commandResult) {
                         if (expected.isInstance(commandResult)) {
@@ -95,8 +91,8 @@ final class CommandDispatcher {
      *
      * @param urgent whether a client may be waiting for the response
      */
-    void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback callback) {
-        commandSubmitter.submit(quotaKey, command, urgent, callback);
+    void submit(Caller caller, Command command, boolean urgent, CommandCallback callback) {
+        screen.submit(caller, command, urgent, callback);
     }
 
     /** Returns the request, or an error if the caller exceeds its rate. */

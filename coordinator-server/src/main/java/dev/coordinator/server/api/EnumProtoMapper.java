@@ -3,16 +3,20 @@ package dev.coordinator.server.api;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
+import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.Explanation;
 import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.Role;
 import dev.coordinator.lease.RoleReason;
 import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.v1.CandidateVerdict;
+import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Obstacle;
 import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.TimingSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +43,11 @@ final class EnumProtoMapper {
             byName(LogStatus.RaftRole.class, NodeRole.class, "NODE_ROLE_");
     private static final Map<StateStatistics.PoolState, PoolState> POOL_STATES =
             byName(StateStatistics.PoolState.class, PoolState.class, "POOL_STATE_");
+
+    private static final Map<PoolView.TimingSource, TimingSource> TIMING_SOURCES =
+            byName(PoolView.TimingSource.class, TimingSource.class, "TIMING_SOURCE_");
+    private static final Map<CheckpointResult.WriteOutcome, CheckpointOutcome> WRITE_OUTCOMES =
+            byName(CheckpointResult.WriteOutcome.class, CheckpointOutcome.class, "CHECKPOINT_OUTCOME_");
 
     private EnumProtoMapper() {}
 
@@ -85,5 +94,13 @@ final class EnumProtoMapper {
 
     static PoolState state(LeaseState leaseState) {
         return find(POOL_STATES, StateStatistics.state(leaseState));
+    }
+
+    static TimingSource timingSource(PoolView.TimingSource source) {
+        return find(TIMING_SOURCES, source);
+    }
+
+    static CheckpointOutcome outcome(CheckpointResult.WriteOutcome outcome) {
+        return find(WRITE_OUTCOMES, outcome);
     }
 }

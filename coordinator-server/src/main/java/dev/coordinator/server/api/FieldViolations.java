@@ -80,13 +80,17 @@ final class FieldViolations {
     }
 
     void add(String field, String allowed, Object value) {
+        add(field, allowed + ", not " + quoted(value));
+    }
+
+    void add(String field, String description) {
         if (found.size() == MAX_REPORTED) {
             omitted++;
             return;
         }
         found.add(BadRequest.FieldViolation.newBuilder()
                 .setField(field)
-                .setDescription(allowed + ", not " + quoted(value))
+                .setDescription(description)
                 .build());
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.v1.BackupServiceGrpc;
+import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
@@ -67,6 +68,7 @@ final class MethodPermissions {
                 PoolServiceGrpc.getListPoolsMethod(),
                 ClusterServiceGrpc.getStatusMethod(),
                 ClusterServiceGrpc.getListNodeChangesMethod());
+        onPool(Permission.READ_CHECKPOINTS, CheckpointServiceGrpc.getGetCheckpointsMethod());
         always(CHECK_IN_ANY_POOL, PoolServiceGrpc.getGetOwnInstanceMethod());
         always(READ_ALL_POOLS, ClusterServiceGrpc.getGetMetricsMethod());
     }
@@ -84,6 +86,7 @@ final class MethodPermissions {
                 PoolOperationsServiceGrpc.getCordonMethod(),
                 PoolOperationsServiceGrpc.getUncordonMethod(),
                 PoolOperationsServiceGrpc.getEvictMethod());
+        onPool(Permission.WRITE_CHECKPOINTS, CheckpointServiceGrpc.getUpdateCheckpointsMethod());
     }
 
     private void administering() {

@@ -71,7 +71,8 @@ final class NudgeDispatcher {
                         QUIETED,
                         SWITCHOVER_SCHEDULED,
                         SWITCHOVER_BEGUN,
-                        SWITCHOVER_DROPPED -> {}
+                        SWITCHOVER_DROPPED,
+                        CHECKPOINTS_CHANGED -> {}
             }
         }
     }

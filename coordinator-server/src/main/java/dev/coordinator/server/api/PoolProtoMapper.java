@@ -18,6 +18,7 @@ import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.server.api.text.ExplanationText;
 import dev.coordinator.server.api.text.PoolFindings;
@@ -41,6 +42,8 @@ final class PoolProtoMapper {
                 .setState(EnumProtoMapper.state(view.leaseState()))
                 .setLeaseRemainingMs(view.leaseRemainingMillis())
                 .setSettings(settings(view.settings()))
+                .setOwnSettings(ownSettings(view.ownSettings()))
+                .setTimingSource(EnumProtoMapper.timingSource(view.timingSource()))
                 .setInstances(view.instances())
                 .setLive(view.live())
                 .setSuccessors(view.successors())
@@ -166,6 +169,21 @@ final class PoolProtoMapper {
                 .build();
     }
 
+    private static dev.coordinator.v1.PoolSettings ownSettings(SettingsOverrides set) {
+        dev.coordinator.v1.PoolSettings.Builder own = dev.coordinator.v1.PoolSettings.newBuilder();
+        set.checkInIntervalMillis().ifPresent(own::setCheckInIntervalMs);
+        set.leaseTtlMillis().ifPresent(own::setLeaseTtlMs);
+        set.safetyMarginMillis().ifPresent(own::setSafetyMarginMs);
+        set.retentionMillis().ifPresent(own::setRetentionMs);
+        set.flapWindowMillis().ifPresent(own::setFlapWindowMs);
+        set.minCandidates().ifPresent(own::setMinCandidates);
+        set.bootstrapWaitMillis().ifPresent(own::setBootstrapWaitMs);
+        set.drainTimeoutMillis().ifPresent(own::setDrainTimeoutMs);
+        set.failback().ifPresent(own::setFailback);
+        set.holdDownMillis().ifPresent(own::setHoldDownMs);
+        return own.build();
+    }
+
     static Instance instance(InstanceView view) {
         Instance.Builder instance = Instance.newBuilder()
                 .setInstanceId(view.id().value())
@@ -238,7 +256,7 @@ final class PoolProtoMapper {
         }
     }
 
-    private static Timestamp timestamp(long wallMillis) {
+    static Timestamp timestamp(long wallMillis) {
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(wallMillis, 1000L))
                 .setNanos((int) Math.floorMod(wallMillis, 1000L) * 1_000_000)

@@ -5,6 +5,7 @@ import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.api.LeaseEndpoint.CheckInServices;
@@ -46,6 +47,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     private final ServerCallStreamObserver<SessionResponse> observer;
     private final SessionInstances instances;
     private final SessionAuthorizer authorizer;
+    private final Caller caller;
     private final QuotaKey quotaKey;
     private final Set<Long> inFlight = new HashSet<>();
     private final ArrayDeque<SessionResponse> unsent = new ArrayDeque<>();
@@ -65,7 +67,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.executor = executor;
         this.observer = observer;
         this.instances = new SessionInstances(services.nudges(), this, maxInstances);
-        Caller caller = Caller.current();
+        this.caller = Caller.current();
         this.quotaKey = caller.quotaKey();
         this.isNextPatient = caller.origin().isPatient();
         this.authorizer = new SessionAuthorizer(services.authInterceptor(), caller, instances);
@@ -182,7 +184,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         }
         boolean urgent = !isNextPatient && instances.isUrgent(command);
         isNextPatient = false;
-        services.commands().submit(quotaKey, command, urgent, new CommandCallback() {
+        services.commands().submit(caller, command, urgent, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 services.tokenIssuer()
@@ -211,12 +213,12 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         }
         requestFinished(id);
         if (commandResult instanceof CommandResult.CheckInResult checkedIn) {
-            updateInstance(logIndex, checkedIn);
+            updateInstance(logIndex, command, checkedIn);
             send(response(id)
                     .setCheckIn(services.protoMapper().toCheckInResponse(logIndex, checkedIn, token))
                     .build());
         } else if (commandResult instanceof CommandResult.Left left && command instanceof Command.Leave leave) {
-            instances.remove(new InstanceKey(leave.pool(), leave.instance()));
+            instances.remove(new InstanceKey(leave.pool(), leave.instance()), leave.incarnation());
             send(response(id)
                     .setLeave(CheckInProtoMapper.toLeaveResponse(logIndex, left))
                     .build());
@@ -227,12 +229,16 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         completeIfDone();
     }
 
-    private void updateInstance(long logIndex, CommandResult.CheckInResult checkedIn) {
+    private void updateInstance(long logIndex, Command command, CommandResult.CheckInResult checkedIn) {
         InstanceKey instance = new InstanceKey(checkedIn.pool(), checkedIn.instance());
         if (checkedIn.role() == Role.SUPERSEDED) {
-            instances.remove(instance);
+            instances.remove(
+                    instance, command instanceof Command.CheckIn full ? full.incarnation() : IncarnationId.BARE);
         } else if (checkedIn.nonce() == 0 && !halfClosed) {
             instances.checkedIn(instance, checkedIn.renewalHandle().number(), logIndex, checkedIn.next());
+            if (command instanceof Command.CheckIn full) {
+                instances.setIncarnation(instance, full.incarnation());
+            }
         }
     }
 

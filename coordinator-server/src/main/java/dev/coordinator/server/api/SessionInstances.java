@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
 import io.netty.util.collection.LongObjectHashMap;
@@ -115,10 +116,25 @@ final class SessionInstances {
         }
     }
 
-    /** Removes an instance that has left, or that another incarnation has taken over. */
-    void remove(InstanceKey key) {
-        SessionInstance instance = instances.remove(key);
+    /** Records which incarnation of the instance has checked in last. */
+    void setIncarnation(InstanceKey key, IncarnationId run) {
+        SessionInstance instance = instances.get(key);
         if (instance != null) {
+            instance.incarnationBits = run.bits();
+        }
+    }
+
+    /**
+     * Removes an instance whose run has ended, unless another run uses this session by now, as in a reload behind an
+     * agent.
+     *
+     * @param ended {@link IncarnationId#BARE}: any run
+     */
+    void remove(InstanceKey key, IncarnationId ended) {
+        SessionInstance instance = instances.get(key);
+        if (instance != null
+                && (ended.isBare() || instance.incarnationBits == 0 || instance.incarnationBits == ended.bits())) {
+            instances.remove(key);
             byHandle.remove(instance.handle());
             nudges.unsubscribe(key, instance.subscription());
         }
@@ -146,6 +162,7 @@ final class SessionInstances {
 
         private final InstanceKey key;
         private long handle;
+        private long incarnationBits;
         private @Nullable Object permissionsVersion;
         private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;

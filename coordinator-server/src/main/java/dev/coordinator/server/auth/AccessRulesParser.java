@@ -419,7 +419,9 @@ final class AccessRulesParser {
 
     private static Permission permission(String text) {
         return Permission.ofConfigName(text)
-                .orElseThrow(() -> new IllegalArgumentException("must be check_in, read, operate or administer"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "must be check_in, read, operate, administer, read_checkpoints, write_checkpoints or set_lease_ttl"));
     }
 
     private static PublicResource publicResource(String text) {

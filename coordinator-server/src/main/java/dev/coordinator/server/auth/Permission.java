@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Permission that can be granted. ADMINISTER implies OPERATE, which implies READ; CHECK_IN is separate. */
+/** Permission that can be granted. Some imply others: see {@link #implies}. */
 public enum Permission {
     /** Check in on behalf of an instance. */
     CHECK_IN,
@@ -13,7 +13,18 @@ public enum Permission {
     /** Decide which instance is primary: switch over, fail over, pause, cordon, evict. */
     OPERATE,
     /** Change settings and delete pools; with a grant for all pools also change the cluster and take backups. */
-    ADMINISTER;
+    ADMINISTER,
+    /** See the values of checkpoints. A primary receives those of its pool without this. */
+    READ_CHECKPOINTS,
+    /** Set and remove checkpoints as an operator. A primary writes those of its pool without this. */
+    WRITE_CHECKPOINTS,
+    /** State the lease of a pool with a check-in. */
+    SET_LEASE_TTL;
+
+    /** Whether it is for an operator's requests that change something. These belong in the audit log. */
+    public boolean changesState() {
+        return this == OPERATE || this == ADMINISTER || this == WRITE_CHECKPOINTS;
+    }
 
     /** Name in the access file: {@code check_in}. */
     public String configName() {
@@ -27,6 +38,12 @@ public enum Permission {
     }
 
     boolean implies(Permission other) {
-        return this == other || (this != CHECK_IN && other != CHECK_IN && compareTo(other) > 0);
+        return this == other
+                || switch (this) {
+                    case ADMINISTER -> other != CHECK_IN;
+                    case WRITE_CHECKPOINTS -> other == READ_CHECKPOINTS || other == READ;
+                    case OPERATE, READ_CHECKPOINTS -> other == READ;
+                    case CHECK_IN, READ, SET_LEASE_TTL -> false;
+                };
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.metrics;
 
+import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.Role;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -14,6 +15,8 @@ public final class CheckInMetrics {
 
     private final Map<Role, CounterDataPoint> answered = new EnumMap<>(Role.class);
     private final Map<Unanswered, CounterDataPoint> unanswered = new EnumMap<>(Unanswered.class);
+    private final Map<CheckpointResult.WriteOutcome, CounterDataPoint> writes =
+            new EnumMap<>(CheckpointResult.WriteOutcome.class);
     private final DistributionDataPoint duration;
 
     CheckInMetrics(MetricFactory metrics) {
@@ -26,6 +29,13 @@ public final class CheckInMetrics {
         }
         for (Unanswered reason : Unanswered.values()) {
             unanswered.put(reason, outcomes.labelValues(label(reason)));
+        }
+        Counter writeOutcomes = metrics.counter(
+                "coordinator_checkpoint_writes_total",
+                "Writes of checkpoints received from instances, by outcome. All but confirmed were rejected.",
+                "outcome");
+        for (CheckpointResult.WriteOutcome outcome : CheckpointResult.WriteOutcome.values()) {
+            writes.put(outcome, writeOutcomes.labelValues(label(outcome)));
         }
         duration = metrics.histogram(
                         "coordinator_check_in_duration_seconds",
@@ -58,6 +68,11 @@ public final class CheckInMetrics {
     public void recordAnswered(Role role, long nanos) {
         recordAnswered(role);
         duration.observe(Unit.nanosToSeconds(nanos));
+    }
+
+    /** Counts the write of checkpoints in a check-in. */
+    public void recordCheckpointWrite(CheckpointResult.WriteOutcome outcome) {
+        point(writes, outcome).inc();
     }
 
     /** Counts a failed check-in. */

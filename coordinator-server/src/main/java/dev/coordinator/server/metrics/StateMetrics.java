@@ -1,6 +1,7 @@
 package dev.coordinator.server.metrics;
 
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.lease.StateStatistics.PoolStatistics;
 import dev.coordinator.server.metrics.MetricFactory.Point;
@@ -24,6 +25,7 @@ public final class StateMetrics {
     private final Gauge withoutPrimary;
     private final Gauge requiredWithoutPrimary;
     private final Gauge clusterTime;
+    private final Gauge checkpointBytes;
     private final PoolMetrics pool;
 
     StateMetrics(MetricFactory metrics) {
@@ -48,6 +50,13 @@ public final class StateMetrics {
                 .help("Cluster time, by which leases expire. Advances in real time while any lease is held.")
                 .unit(Unit.SECONDS)
                 .register(metrics.registry());
+        checkpointBytes = metrics.settableGauge(
+                "coordinator_checkpoint_bytes",
+                "Size of the checkpoints of all pools, as it counts towards the limit of the cluster.");
+        metrics.gauge(
+                "coordinator_checkpoint_limit_bytes",
+                "Limit of coordinator_checkpoint_bytes.",
+                LeaseStateMachine.ClusterLimits.FIXED::checkpointBytes);
         pool = new PoolMetrics(metrics);
     }
 
@@ -77,6 +86,11 @@ public final class StateMetrics {
         withoutSuccessor.set(stateStatistics.poolsWithoutSuccessor());
         idle.set(stateStatistics.idlePools());
         withoutPrimary.set(stateStatistics.poolsWithoutPrimary());
+    }
+
+    /** Sets the size of all checkpoints. */
+    public void updateCheckpoints(long bytes) {
+        checkpointBytes.set((double) bytes);
     }
 
     /** Sets the numbers of required pools without a primary. */

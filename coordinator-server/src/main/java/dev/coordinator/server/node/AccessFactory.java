@@ -31,13 +31,19 @@ final class AccessFactory {
      * @param writer writes the audit log, one task after the other; rejects tasks when its queue is full
      * @throws IOException if either fails, with all errors and their places
      */
-    static ApiSecurity open(NodeConfiguration configuration, AccessMetrics metrics, Executor writer)
+    static ApiSecurity open(NodeConfiguration configuration, MetricsRegistry registry, Executor writer)
             throws IOException {
+        AccessMetrics metrics = registry.access();
         AuditLog audit = AuditLog.open(configuration.log().auditFile(), writer, metrics::recordLostAuditLine);
         Optional<AccessControl> access = rules(configuration, metrics);
         // Starts to fetch the keys of issuers, so that they have arrived before the first caller.
         access.ifPresent(AccessControl::tick);
-        return new ApiSecurity(access, audit, metrics::recordLimitReached, metrics::recordFailedHandshake);
+        return new ApiSecurity(
+                access,
+                audit,
+                metrics::recordLimitReached,
+                metrics::recordFailedHandshake,
+                registry.checkIns()::recordCheckpointWrite);
     }
 
     /** Reads the access file, if there is one. Warns if there is none and other machines can reach the API. */

@@ -5,6 +5,7 @@ import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -65,7 +66,8 @@ public final class ConfigurationMapper {
                         .toList());
     }
 
-    static ApiServerConfig apiServerConfig(NodeConfiguration configuration, Optional<ListenerTls> tls) {
+    static ApiServerConfig apiServerConfig(
+            NodeConfiguration configuration, Optional<ListenerTls> tls, DefaultLease defaultLease) {
         HostPort listen = configuration.api().listen();
         return new ApiServerConfig(
                 listenAddress(listen),
@@ -78,7 +80,8 @@ public final class ConfigurationMapper {
                 configuration.cluster().id(),
                 new NodeId(configuration.node().id()),
                 ServerVersion.current(),
-                new SecureRandom().nextLong());
+                new SecureRandom().nextLong(),
+                defaultLease);
     }
 
     private static Optional<GatewaySettings> http(NodeConfiguration configuration) {

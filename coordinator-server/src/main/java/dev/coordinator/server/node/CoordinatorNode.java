@@ -5,6 +5,7 @@ import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.ChangePublisher;
 import dev.coordinator.server.api.ClusterContext;
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.api.StateAccess;
 import dev.coordinator.server.api.StateAccess.SigningContext;
 import dev.coordinator.server.auth.AccessControl;
@@ -62,9 +63,15 @@ public final class CoordinatorNode implements AutoCloseable {
      * @throws IOException if the data directory is refused, the log can't be read or a port is in use; nothing is left running
      */
     public static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
+        return start(configuration, failStop, DefaultLease.NONE);
+    }
+
+    /** As above, for a development node. */
+    static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop, DefaultLease defaultLease)
+            throws IOException {
         NodeExecutors threads = new NodeExecutors();
         try {
-            return new NodeBuilder(configuration, threads, failStop).start();
+            return new NodeBuilder(configuration, threads, failStop).start(defaultLease);
         } catch (IOException | RuntimeException failed) {
             threads.close();
             throw failed;
@@ -102,12 +109,12 @@ public final class CoordinatorNode implements AutoCloseable {
             this.failStop = failStop;
         }
 
-        CoordinatorNode start() throws IOException {
+        CoordinatorNode start(DefaultLease defaultLease) throws IOException {
             NodeTlsContexts tls = NodeTlsContexts.open(configuration);
-            ApiServerConfig apiServerConfig = ConfigurationMapper.apiServerConfig(configuration, tls.api());
+            ApiServerConfig apiServerConfig =
+                    ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
-            ApiSecurity apiSecurity =
-                    AccessFactory.open(configuration, metricsRegistry.access(), threads.auditWriter());
+            ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter());
             NodeMetrics nodeMetrics = new NodeMetrics(
                     metricsRegistry,
                     configuration.metrics().maxPools(),

@@ -1,6 +1,9 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.lease.StatedLease;
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
@@ -12,6 +15,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +36,9 @@ import picocli.CommandLine;
 public final class DevCommand implements Callable<Integer> {
 
     private static final String CLUSTER = "dev";
+
+    /** The shortest lease that the manual recommends for a cluster. */
+    private static final long SHORT_LEASE_MILLIS = 10_000;
 
     @CommandLine.Option(
             names = "--data",
@@ -54,6 +61,13 @@ public final class DevCommand implements Callable<Integer> {
     @CommandLine.Option(names = "--dns-port", paramLabel = "PORT", description = "For DNS. Default: off.")
     private int dnsPort;
 
+    @CommandLine.Option(
+            names = "--lease-ttl",
+            paramLabel = "DURATION",
+            description = "Lease of pools for which neither an operator nor the application has set one: 1s to 3h."
+                    + " Default: 10s, and the usual 120s for clients without an incarnation, such as curl.")
+    private @Nullable String leaseTtl;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
@@ -72,11 +86,26 @@ public final class DevCommand implements Callable<Integer> {
 
     private int run(Path folder, Runnable afterwards) throws Exception {
         NodeConfiguration configuration = configuration(folder);
+        DefaultLease defaultLease = defaultLease();
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
-        return new NodeRunner(configuration)
+        return new NodeRunner(configuration, defaultLease)
                 .runUntilStopped(
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
+    }
+
+    /** Libraries check in when they are told to. A person with curl doesn't, and would lose a short lease. */
+    private DefaultLease defaultLease() {
+        if (leaseTtl == null) {
+            return new DefaultLease(SHORT_LEASE_MILLIS, 0);
+        }
+        long millis = DurationText.parse(leaseTtl)
+                .filter(ttl -> ttl.compareTo(Duration.ofMillis(StatedLease.MIN_MILLIS)) >= 0
+                        && ttl.compareTo(Duration.ofMillis(StatedLease.MAX_MILLIS)) <= 0)
+                .orElseThrow(() -> new CommandLine.ParameterException(
+                        spec.commandLine(), "--lease-ttl must be a duration from 1s to 3h, not \"" + leaseTtl + '"'))
+                .toMillis();
+        return new DefaultLease(millis, millis);
     }
 
     private void printUsageHints(NodeConfiguration configuration) {

@@ -204,7 +204,9 @@ final class NodeMetrics implements LogMetrics {
         void from(Optional<PoolName> last) {
             stateReader.readStale(
                     machine -> new CountProgress(
-                            machine.addStatistics(last, POOLS_PER_PAGE, stateStatistics), machine.time()),
+                            machine.addStatistics(last, POOLS_PER_PAGE, stateStatistics),
+                            machine.time(),
+                            machine.checkpointBytes()),
                     this);
         }
 
@@ -216,6 +218,7 @@ final class NodeMetrics implements LogMetrics {
                 try {
                     metricsRegistry.state().update(stateStatistics, counted.time());
                     metricsRegistry.state().updateRequired(required.byPattern());
+                    metricsRegistry.state().updateCheckpoints(counted.checkpointBytes());
                 } finally {
                     then.run();
                 }
@@ -229,5 +232,5 @@ final class NodeMetrics implements LogMetrics {
     }
 
     /** Last pool that was counted. */
-    private record CountProgress(Optional<PoolName> last, ClusterTime time) {}
+    private record CountProgress(Optional<PoolName> last, ClusterTime time, long checkpointBytes) {}
 }

@@ -1,6 +1,7 @@
 package dev.coordinator.server.node;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
@@ -33,11 +34,13 @@ final class NodeRunner {
     }
 
     private final NodeConfiguration configuration;
+    private final DefaultLease defaultLease;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final FailStop failStop = new ProcessFailStop();
     private Optional<CoordinatorNode> node = Optional.empty();
 
-    NodeRunner(NodeConfiguration configuration) {
+    NodeRunner(NodeConfiguration configuration, DefaultLease defaultLease) {
+        this.defaultLease = defaultLease;
         this.configuration = configuration;
     }
 
@@ -108,7 +111,7 @@ final class NodeRunner {
             return;
         }
         preparation.prepare();
-        node = Optional.of(CoordinatorNode.start(configuration, failStop));
+        node = Optional.of(CoordinatorNode.start(configuration, failStop, defaultLease));
     }
 
     private synchronized void stop(Runnable afterwards) {

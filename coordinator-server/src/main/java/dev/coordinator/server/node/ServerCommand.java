@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
@@ -68,7 +69,7 @@ public final class ServerCommand implements Callable<Integer> {
         NodeConfiguration loaded = configuration.load(spec);
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
-        return new NodeRunner(loaded)
+        return new NodeRunner(loaded, DefaultLease.NONE)
                 .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(System.getenv()), () -> {});
     }
 

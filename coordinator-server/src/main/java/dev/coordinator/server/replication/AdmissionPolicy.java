@@ -66,7 +66,11 @@ public record AdmissionPolicy(int commands, long bytes) {
             return 50;
         }
         if (command instanceof Command.CheckIn checkIn) {
-            return checkIn.reportedEpoch() instanceof ReportedEpoch.Claimed || checkIn.release() ? 100 : 75;
+            return checkIn.reportedEpoch() instanceof ReportedEpoch.Claimed
+                            || checkIn.release()
+                            || checkIn.write().isPresent()
+                    ? 100
+                    : 75;
         }
         if (command instanceof Command.Renewal renewal) {
             return renewal.reportedEpoch() instanceof ReportedEpoch.Claimed ? 100 : 90;
@@ -74,6 +78,7 @@ public record AdmissionPolicy(int commands, long bytes) {
         if (command instanceof Command.Leave
                 || command instanceof Command.Operate
                 || command instanceof Command.SetPoolSettings
+                || command instanceof Command.UpdateCheckpoints
                 || command instanceof Command.RaiseRules) {
             return 100;
         }

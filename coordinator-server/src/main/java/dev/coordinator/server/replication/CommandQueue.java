@@ -2,6 +2,7 @@ package dev.coordinator.server.replication;
 
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -251,6 +253,9 @@ final class CommandQueue {
         }
 
         private static int estimateSize(Command command) {
+            if (command instanceof Command.UpdateCheckpoints update) {
+                return 64 + estimateSize(update.values());
+            }
             if (!(command instanceof Command.CheckIn checkIn)) {
                 return 24;
             }
@@ -265,7 +270,12 @@ final class CommandQueue {
                     + checkIn.attributes().unelectableReason().length()
                     + checkIn.attributes().info().size()
                     + labels
-                    + 9 * checkIn.supersedes().size();
+                    + 9 * checkIn.supersedes().size()
+                    + checkIn.write().map(write -> estimateSize(write.values())).orElse(0);
+        }
+
+        private static int estimateSize(SortedMap<String, String> checkpoints) {
+            return Math.toIntExact(PoolCheckpoints.bytes(checkpoints)) + 8 * checkpoints.size();
         }
     }
 }

@@ -51,7 +51,8 @@ final class AccessControlledNode implements AutoCloseable {
         file = folder.resolve("access.yaml");
         Files.write(file, List.of(rules));
         access = AccessControl.open(file, InstantSource.system(), System::nanoTime, new Silence());
-        ApiSecurity apiSecurity = new ApiSecurity(Optional.of(access), audited::add, reached::add, () -> {});
+        ApiSecurity apiSecurity =
+                new ApiSecurity(Optional.of(access), audited::add, reached::add, () -> {}, outcome -> {});
         node = tls.isPresent() ? TestNode.withTls(tls.get(), apiSecurity) : TestNode.signing(folder, apiSecurity);
     }
 

@@ -60,13 +60,14 @@ final class ClusterUpgradeTest {
     void start() throws IOException {
         nodes.rosterHolder.replicated(RosterHistory.of(nodes.rosterHolder.seed().with(TestNodes.member("n3", 3))));
         ReplicationErrors replicationErrors = new ReplicationErrors(nodes.rosterHolder, log::status);
+        StateAccess state = new StateAccess(log, log, log::status, new TestSigning(Path.of("nowhere")).signing());
         ClusterUpgradeEndpoint endpoint = new ClusterUpgradeEndpoint(
                 new NodeId("n1"),
                 nodes.rosterHolder,
                 () -> known,
-                new StateAccess(log, log, log::status, new TestSigning(Path.of("nowhere")).signing()),
+                state,
                 new CommandDispatcher(
-                        log,
+                        new CommandScreen(state, DefaultLease.NONE, outcome -> {}),
                         replicationErrors,
                         new RequestRateLimiter(0, System::nanoTime, limitKind -> {}),
                         limitKind -> {}),
@@ -113,7 +114,7 @@ final class ClusterUpgradeTest {
 
         assertRejected(rejected, Code.FAILED_PRECONDITION, "OLDER_RELEASE");
         assertThat(rejected.getMessage())
-                .isEqualTo("every node must support version 2 of the rules; of an older release: n2;"
+                .isEqualTo("every node must support version 3 of the rules; of an older release: n2;"
                         + " not reached: n3. Nothing was changed");
         assertThat(info(rejected).getMetadataMap()).containsEntry("nodes", "n2, n3");
         assertThat(activeRules()).isEqualTo(RulesVersion.V1);

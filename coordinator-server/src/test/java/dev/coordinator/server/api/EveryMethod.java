@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import dev.coordinator.gateway.http.RawMarshaller;
 import dev.coordinator.v1.BackupServiceGrpc;
+import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
@@ -22,6 +23,7 @@ final class EveryMethod {
                         LeaseServiceGrpc.getServiceDescriptor(),
                         PoolServiceGrpc.getServiceDescriptor(),
                         PoolOperationsServiceGrpc.getServiceDescriptor(),
+                        CheckpointServiceGrpc.getServiceDescriptor(),
                         ClusterServiceGrpc.getServiceDescriptor(),
                         ClusterOperationsServiceGrpc.getServiceDescriptor(),
                         ClusterUpgradeServiceGrpc.getServiceDescriptor(),

@@ -51,7 +51,9 @@ final class HandshakeFailureAuditTest {
                         Optional.empty()),
                 InstantSource.system());
         node = TestNode.withTls(
-                tls, new ApiSecurity(Optional.empty(), audited::add, LimitMeter.NONE, counted::incrementAndGet));
+                tls,
+                new ApiSecurity(
+                        Optional.empty(), audited::add, LimitMeter.NONE, counted::incrementAndGet, outcome -> {}));
     }
 
     @AfterEach

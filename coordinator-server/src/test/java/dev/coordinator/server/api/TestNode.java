@@ -42,7 +42,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class TestNode implements AutoCloseable {
 
     /** No access control. */
-    static final ApiSecurity UNRESTRICTED = new ApiSecurity(Optional.empty(), Audit.NONE, LimitMeter.NONE, () -> {});
+    static final ApiSecurity UNRESTRICTED =
+            new ApiSecurity(Optional.empty(), Audit.NONE, LimitMeter.NONE, () -> {}, outcome -> {});
 
     static final ApiLimits LIMITS = new ApiLimits(65_536, 100, 100, 3, 3, 2, 16, 0);
 
@@ -75,7 +76,11 @@ final class TestNode implements AutoCloseable {
     }
 
     private TestNode(ImmediateLog log, ApiServerConfig settings, List<LimitKind> reached) throws IOException {
-        this(log, settings, new ApiSecurity(Optional.empty(), Audit.NONE, reached::add, () -> {}), reached);
+        this(
+                log,
+                settings,
+                new ApiSecurity(Optional.empty(), Audit.NONE, reached::add, () -> {}, outcome -> {}),
+                reached);
     }
 
     private TestNode(ImmediateLog log, ApiServerConfig settings, ApiSecurity apiSecurity) throws IOException {
@@ -135,7 +140,8 @@ final class TestNode implements AutoCloseable {
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
-                        42),
+                        42,
+                        DefaultLease.NONE),
                 apiSecurity);
     }
 
@@ -154,7 +160,8 @@ final class TestNode implements AutoCloseable {
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
-                        42));
+                        42,
+                        DefaultLease.NONE));
     }
 
     /** Signs fencing tokens with a key in that folder. */
@@ -182,7 +189,8 @@ final class TestNode implements AutoCloseable {
                         "cluster-a",
                         new NodeId("n1"),
                         "1.2.3",
-                        42),
+                        42,
+                        DefaultLease.NONE),
                 apiSecurity);
     }
 
@@ -213,7 +221,8 @@ final class TestNode implements AutoCloseable {
                 "cluster-a",
                 new NodeId("n1"),
                 "1.2.3",
-                42);
+                42,
+                DefaultLease.NONE);
     }
 
     ManagedChannel connect() {

@@ -126,7 +126,7 @@ final class UnixSocketTest {
         node = TestNode.with(
                 place("api.sock"),
                 place("http.sock"),
-                new ApiSecurity(Optional.of(access), Audit.NONE, LimitMeter.NONE, () -> {}));
+                new ApiSecurity(Optional.of(access), Audit.NONE, LimitMeter.NONE, () -> {}, outcome -> {}));
         channel = connect();
 
         var leases = LeaseServiceGrpc.newBlockingStub(channel);

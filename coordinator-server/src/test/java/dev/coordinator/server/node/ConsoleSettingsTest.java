@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
+import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ final class ConsoleSettingsTest {
     private GatewaySettings read(String... sets) throws Exception {
         Path file = Files.writeString(folder.resolve("coordinator.yaml"), MIN);
         return ConfigurationMapper.apiServerConfig(
-                        ConfigurationLoader.load(file, Map.of(), List.of(sets)), Optional.empty())
+                        ConfigurationLoader.load(file, Map.of(), List.of(sets)), Optional.empty(), DefaultLease.NONE)
                 .http()
                 .orElseThrow();
     }

@@ -8,9 +8,11 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.watch.Subscription.InitialState;
 import dev.coordinator.server.watch.WatchHub.Watch;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
@@ -305,7 +307,10 @@ final class WatchHubTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        false))
+                        false,
+                        SettingsOverrides.NONE,
+                        PoolView.TimingSource.DEFAULT,
+                        PoolCheckpoints.NONE))
                 .toList();
     }
 }

@@ -44,7 +44,8 @@ public final class ChangeText {
                     RESUMED,
                     UNCORDONED,
                     SWITCHOVER_SCHEDULED,
-                    SWITCHOVER_BEGUN -> Severity.SEVERITY_INFO;
+                    SWITCHOVER_BEGUN,
+                    CHECKPOINTS_CHANGED -> Severity.SEVERITY_INFO;
         };
     }
 
@@ -65,6 +66,7 @@ public final class ChangeText {
             case POOL_CREATED -> "the pool was created";
             case POOL_REMOVED -> "the pool was removed";
             case SETTINGS_CHANGED -> "the settings were changed";
+            case CHECKPOINTS_CHANGED -> "the checkpoints were changed";
             case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
             case DUPLICATE_ID -> "two processes check in as " + to;
             case PAUSED -> "automatic failover is paused";

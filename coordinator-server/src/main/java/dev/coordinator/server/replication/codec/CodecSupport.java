@@ -5,6 +5,7 @@ import dev.coordinator.lease.InstanceId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -53,6 +54,10 @@ final class CodecSupport {
 
     static ClusterTime timeOrNever(boolean present, long millis) {
         return present ? new ClusterTime(millis) : ClusterTime.NEVER;
+    }
+
+    static boolean isWellFormed(Map<String, String> texts) {
+        return texts.entrySet().stream().allMatch(each -> isWellFormed(each.getKey()) && isWellFormed(each.getValue()));
     }
 
     /** Whether a text has a UTF-8 encoding: a lone surrogate has none. */

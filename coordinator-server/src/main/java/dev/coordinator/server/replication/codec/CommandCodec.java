@@ -63,6 +63,8 @@ final class CommandCodec {
             run.setSetPoolSettings(encodeSet(set));
         } else if (command instanceof Command.Operate operate) {
             run.setOperate(OperationCodec.encode(operate));
+        } else if (command instanceof Command.UpdateCheckpoints update) {
+            run.setUpdateCheckpoints(CheckpointCodec.encode(update));
         } else if (command instanceof Command.Barrier) {
             run.setBarrier(Barrier.getDefaultInstance());
         } else if (command instanceof Command.RaiseRules raise) {
@@ -83,7 +85,9 @@ final class CommandCodec {
                 .setProfile(InstanceCodec.encode(checkIn.attributes()))
                 .setHoldingPlusOne(epochPlusOne(checkIn.reportedEpoch()))
                 .setRelease(checkIn.release())
-                .setExistingPoolOnly(!checkIn.mayCreatePool());
+                .setExistingPoolOnly(!checkIn.mayCreatePool())
+                .setDefaultTtlMs(checkIn.defaultTtlMillis());
+        checkIn.write().ifPresent(write -> out.setWrite(CheckpointCodec.encode(write)));
         checkIn.supersedes().forEach(run -> out.addSupersedes(run.bits()));
         return out.build();
     }
@@ -132,6 +136,7 @@ final class CommandCodec {
                         run.getLeave().getSeq());
             case SET_POOL_SETTINGS -> decodeSet(run.getSetPoolSettings());
             case OPERATE -> OperationCodec.decode(run.getOperate());
+            case UPDATE_CHECKPOINTS -> CheckpointCodec.decode(run.getUpdateCheckpoints());
             case BARRIER -> new Command.Barrier();
             case RAISE_RULES ->
                 new Command.RaiseRules(rulesVersion(run.getRaiseRules().getVersion()));
@@ -160,7 +165,9 @@ final class CommandCodec {
                 InstanceCodec.decode(in.getProfile()),
                 reportedEpoch(in.getHoldingPlusOne()),
                 in.getRelease(),
-                !in.getExistingPoolOnly());
+                !in.getExistingPoolOnly(),
+                in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
+                in.getDefaultTtlMs());
     }
 
     private static Command decodeSet(SetPoolSettings in) {

@@ -11,6 +11,7 @@ import dev.coordinator.journal.v1.PartOfOutcomes;
 import dev.coordinator.journal.v1.Passed;
 import dev.coordinator.journal.v1.Primary;
 import dev.coordinator.journal.v1.Refused;
+import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.LeaseValidity;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
@@ -194,6 +195,8 @@ public final class ForwardResponseCodec {
             out.setPassed(Passed.getDefaultInstance());
         } else if (commandResult instanceof CommandResult.SettingsApplied settings) {
             out.setSettings(SettingsCodec.encodeAll(settings.settings()));
+        } else if (commandResult instanceof CommandResult.CheckpointsUpdated updated) {
+            out.setCheckpoints(CheckpointCodec.encode(updated.checkpoints()));
         } else if (commandResult instanceof CommandResult.Rejected rejected) {
             out.setRefused(encode(rejected));
         } else if (commandResult instanceof CommandResult.OperationAccepted operationAccepted) {
@@ -244,6 +247,12 @@ public final class ForwardResponseCodec {
         checkInResult
                 .supersededBy()
                 .ifPresent(incarnationInfo -> out.setSupersededBy(InstanceCodec.encode(incarnationInfo)));
+        CheckInExtras extras = checkInResult.extras();
+        if (!extras.equals(CheckInExtras.NONE)) {
+            extras.checkpoints().ifPresent(view -> out.setCheckpoints(CheckpointCodec.encode(view)));
+            extras.write().ifPresent(result -> out.setWrite(CheckpointCodec.encode(result)));
+            out.setLeaseTtlNotice(extras.leaseTtlNotice());
+        }
         return out;
     }
 
@@ -272,6 +281,7 @@ public final class ForwardResponseCodec {
             case LEFT -> new CommandResult.Left(epoch(in.getLeft().getEndedEpoch()));
             case PASSED -> CommandResult.BARRIER_PASSED;
             case SETTINGS -> new CommandResult.SettingsApplied(SettingsCodec.decodeAll(in.getSettings()));
+            case CHECKPOINTS -> new CommandResult.CheckpointsUpdated(CheckpointCodec.decode(in.getCheckpoints()));
             case REFUSED -> decode(in.getRefused());
             case OPERATED -> decode(in.getOperated());
             case OUTCOME_NOT_SET -> throw new DecodingException("a kind of result that this release does not know");
@@ -319,7 +329,18 @@ public final class ForwardResponseCodec {
                 in.getSeq(),
                 in.getNonce(),
                 new RenewalHandle(in.getHandle()),
-                in.hasSupersededBy() ? Optional.of(InstanceCodec.decode(in.getSupersededBy())) : Optional.empty());
+                in.hasSupersededBy() ? Optional.of(InstanceCodec.decode(in.getSupersededBy())) : Optional.empty(),
+                extras(in));
+    }
+
+    private static CheckInExtras extras(Answer in) {
+        if (!in.hasCheckpoints() && !in.hasWrite() && in.getLeaseTtlNotice().isEmpty()) {
+            return CheckInExtras.NONE;
+        }
+        return new CheckInExtras(
+                in.hasCheckpoints() ? Optional.of(CheckpointCodec.decode(in.getCheckpoints())) : Optional.empty(),
+                in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
+                in.getLeaseTtlNotice());
     }
 
     private static PrimaryView decode(Primary in) {

@@ -93,6 +93,7 @@ final class InstanceCodec {
                 .setAddress(instanceAttributes.address())
                 .addAllLabels(labels(instanceAttributes.labels()))
                 .setInfo(ByteString.copyFrom(instanceAttributes.info().toBytes()))
+                .setLeaseTtlMs(instanceAttributes.leaseTtlMillis())
                 .build();
     }
 
@@ -106,16 +107,15 @@ final class InstanceCodec {
                 in.getPriority(),
                 in.getAddress(),
                 labels(in.getLabelsList()),
-                Info.of(in.getInfo().toByteArray()));
+                Info.of(in.getInfo().toByteArray()),
+                in.getLeaseTtlMs());
     }
 
     /** Whether all texts are valid Unicode, so that decoding returns the same texts. */
     static boolean isEncodable(InstanceAttributes instanceAttributes) {
         return CodecSupport.isWellFormed(instanceAttributes.address())
                 && CodecSupport.isWellFormed(instanceAttributes.unelectableReason())
-                && instanceAttributes.labels().entrySet().stream()
-                        .allMatch(label -> CodecSupport.isWellFormed(label.getKey())
-                                && CodecSupport.isWellFormed(label.getValue()));
+                && CodecSupport.isWellFormed(instanceAttributes.labels());
     }
 
     static List<Label> labels(SortedMap<String, String> labels) {

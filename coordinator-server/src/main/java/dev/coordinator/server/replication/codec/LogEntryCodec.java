@@ -69,6 +69,15 @@ public final class LogEntryCodec {
             if (!InstanceCodec.isEncodable(checkIn.attributes())) {
                 throw notEncodable("the address, the reason or a label of instance " + checkIn.instance());
             }
+            if (checkIn.write().isPresent()
+                    && !CodecSupport.isWellFormed(checkIn.write().get().values())) {
+                throw notEncodable("a checkpoint of pool " + checkIn.pool());
+            }
+        } else if (command instanceof Command.UpdateCheckpoints update) {
+            requireEncodable(update.requester(), "the checkpoints of pool " + update.pool());
+            if (!CodecSupport.isWellFormed(update.values())) {
+                throw notEncodable("a checkpoint of pool " + update.pool());
+            }
         } else if (command instanceof Command.SetPoolSettings set) {
             requireEncodable(set.requester(), "the settings of pool " + set.pool());
         } else if (command instanceof Command.Operate operate) {

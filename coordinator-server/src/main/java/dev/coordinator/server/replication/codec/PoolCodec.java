@@ -15,8 +15,10 @@ import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseState.DrainCause;
 import dev.coordinator.lease.LeaseState.LeaseGrant;
+import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.StatedLease;
 import java.util.Optional;
 
 /** Pools ↔ the messages of a snapshot. */
@@ -38,6 +40,12 @@ final class PoolCodec {
         pool.dualClaims().forEach(dualClaim -> out.addAlarms(InstanceCodec.encode(dualClaim)));
         pool.history().forEach(change -> out.addHistory(ChangeCodec.encode(change)));
         pool.instances().forEach(instance -> out.addSeats(InstanceCodec.encode(instance)));
+        if (!pool.checkpoints().equals(PoolCheckpoints.NONE)) {
+            out.setCheckpoints(CheckpointCodec.encode(pool.checkpoints()));
+        }
+        if (!pool.statedLease().equals(StatedLease.NONE)) {
+            out.setStatedLease(SettingsCodec.encode(pool.statedLease()));
+        }
         return out.build();
     }
 
@@ -56,7 +64,9 @@ final class PoolCodec {
                 new ClusterTime(in.getFailbackNotBeforeMs()),
                 CodecSupport.decodeList(in.getAlarmsList(), InstanceCodec::decode),
                 CodecSupport.decodeList(in.getHistoryList(), change -> ChangeCodec.decode(name, change)),
-                CodecSupport.decodeList(in.getSeatsList(), InstanceCodec::decode));
+                CodecSupport.decodeList(in.getSeatsList(), InstanceCodec::decode),
+                in.hasCheckpoints() ? CheckpointCodec.decode(in.getCheckpoints()) : PoolCheckpoints.NONE,
+                in.hasStatedLease() ? SettingsCodec.decode(in.getStatedLease()) : StatedLease.NONE);
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

@@ -1,8 +1,10 @@
 package dev.coordinator.server.replication.codec;
 
 import dev.coordinator.journal.v1.Settings;
+import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.lease.StatedLease;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -38,6 +40,18 @@ final class SettingsCodec {
                 CodecSupport.optional(in.hasDrainTimeoutMs(), in.getDrainTimeoutMs()),
                 in.hasFailback() ? Optional.of(in.getFailback()) : Optional.empty(),
                 CodecSupport.optional(in.hasHoldDownMs(), in.getHoldDownMs()));
+    }
+
+    static dev.coordinator.journal.v1.StatedLease encode(StatedLease lease) {
+        return dev.coordinator.journal.v1.StatedLease.newBuilder()
+                .setTtlMs(lease.ttlMillis())
+                .setNodeDefault(lease.isNodeDefault())
+                .setKeptUntilMs(lease.keptUntil().millis())
+                .build();
+    }
+
+    static StatedLease decode(dev.coordinator.journal.v1.StatedLease in) {
+        return new StatedLease(in.getTtlMs(), in.getNodeDefault(), new ClusterTime(in.getKeptUntilMs()));
     }
 
     static Settings encodeAll(PoolSettings settings) {

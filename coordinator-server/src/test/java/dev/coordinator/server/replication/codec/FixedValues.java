@@ -6,6 +6,7 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
 import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -29,6 +30,7 @@ import dev.coordinator.lease.LeaseState.LeaseGrant;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView.PrimaryView;
@@ -44,6 +46,7 @@ import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.StatedLease;
 import dev.coordinator.lease.Suspension;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -243,7 +246,9 @@ final class FixedValues {
                 ClusterTime.ZERO,
                 List.of(),
                 List.of(granted),
-                List.of(instance));
+                List.of(instance),
+                PoolCheckpoints.NONE,
+                StatedLease.NONE);
         StateSnapshot state = new StateSnapshot(
                 new ClusterTime(5_000), WALL, ClusterTime.ZERO, RulesVersion.V2, 7, 12, 3, List.of(), List.of(pool));
         return new ReplicaSnapshot(state, RosterHistory.NONE);
@@ -319,7 +324,9 @@ final class FixedValues {
                 ClusterTime.ZERO,
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                PoolCheckpoints.NONE,
+                StatedLease.NONE);
     }
 
     private static PoolSnapshot fullPool(LeaseState leaseState) {
@@ -337,7 +344,9 @@ final class FixedValues {
                         new DualClaim(B, OTHER, 6, Optional.of(A), WALL + 3),
                         new DualClaim(C, OWNER, 1L << 40, Optional.empty(), WALL + 4)),
                 List.of(grant(), settingsChanged()),
-                List.of(fullInstance(), plainInstance()));
+                List.of(fullInstance(), plainInstance()),
+                PoolCheckpoints.NONE,
+                StatedLease.NONE);
     }
 
     private static Change grant() {
@@ -448,7 +457,8 @@ final class FixedValues {
                 13,
                 8,
                 new RenewalHandle(12),
-                Optional.of(OTHER));
+                Optional.of(OTHER),
+                CheckInExtras.NONE);
     }
 
     private static CommandResult plainResponse() {
@@ -466,6 +476,7 @@ final class FixedValues {
                 0,
                 0,
                 RenewalHandle.NONE,
-                Optional.empty());
+                Optional.empty(),
+                CheckInExtras.NONE);
     }
 }

@@ -8,6 +8,7 @@ import dev.coordinator.journal.v1.Answer;
 import dev.coordinator.journal.v1.ForwardReply;
 import dev.coordinator.journal.v1.Outcome;
 import dev.coordinator.journal.v1.PartOfOutcomes;
+import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.LeaseValidity;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
@@ -153,7 +154,8 @@ final class ForwardResponseCodecTest {
                 1,
                 2,
                 new RenewalHandle(4),
-                Optional.empty());
+                Optional.empty(),
+                CheckInExtras.NONE);
     }
 
     private static SortedMap<String, String> labels(int characters) {

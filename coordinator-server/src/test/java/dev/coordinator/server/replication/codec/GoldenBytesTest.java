@@ -9,6 +9,7 @@ import dev.coordinator.journal.v1.Run;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
+import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.LeaseState.DrainCause;
 import dev.coordinator.lease.Liveness;
@@ -142,7 +143,7 @@ final class GoldenBytesTest {
 
         assertThatThrownBy(() -> LogEntryCodec.decode(later.toByteArray()))
                 .isInstanceOf(DecodingException.class)
-                .hasMessage("this release supports versions 1 to 2 of the lease rules, not version 3");
+                .hasMessage("this release supports versions 1 to 3 of the lease rules, not version 4");
     }
 
     @Test
@@ -171,6 +172,7 @@ final class GoldenBytesTest {
                 RejectionReason.class,
                 Role.class,
                 RoleReason.class,
+                CheckpointResult.WriteOutcome.class,
                 MemberState.class);
 
         assertThat(ordinals.keySet())

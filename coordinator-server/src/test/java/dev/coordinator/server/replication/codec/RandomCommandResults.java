@@ -1,5 +1,8 @@
 package dev.coordinator.server.replication.codec;
 
+import dev.coordinator.lease.CheckInExtras;
+import dev.coordinator.lease.CheckpointResult;
+import dev.coordinator.lease.CheckpointsView;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.LeaseValidity;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
@@ -26,7 +29,7 @@ final class RandomCommandResults {
     }
 
     private CommandResult decision() {
-        return switch ((int) (any.positive() % 7)) {
+        return switch ((int) (any.positive() % 8)) {
             case 0 -> new CommandResult.Left(any.maybe(any::epoch));
             case 1 -> CommandResult.BARRIER_PASSED;
             case 2 -> new CommandResult.SettingsApplied(settings());
@@ -34,6 +37,7 @@ final class RandomCommandResults {
             case 4 ->
                 new CommandResult.OperationAccepted(
                         any.maybe(any::instance), any.maybe(any::instance), any.maybeLong());
+            case 5 -> new CommandResult.CheckpointsUpdated(checkpoints());
             default -> checkInResult();
         };
     }
@@ -53,7 +57,15 @@ final class RandomCommandResults {
                 any.number(),
                 any.number(),
                 any.handle(),
-                any.maybe(any::incarnationInfo));
+                any.maybe(any::incarnationInfo),
+                new CheckInExtras(
+                        any.maybe(this::checkpoints),
+                        any.maybe(() -> new CheckpointResult(any.any(CheckpointResult.WriteOutcome.class), any.text())),
+                        any.text()));
+    }
+
+    private CheckpointsView checkpoints() {
+        return new CheckpointsView(any.labels(), any.bool());
     }
 
     private PrimaryView primary() {

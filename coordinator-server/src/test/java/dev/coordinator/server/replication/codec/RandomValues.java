@@ -6,6 +6,7 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
 import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -24,6 +25,7 @@ import dev.coordinator.lease.LeaseState.LeaseGrant;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
@@ -35,6 +37,7 @@ import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.StatedLease;
 import dev.coordinator.lease.Suspension;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -84,13 +87,14 @@ public final class RandomValues {
     }
 
     public Command command() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> checkIn();
             case 1 -> leave();
             case 2 -> new Command.Barrier();
             case 3 -> new Command.SetPoolSettings(pool(), settings(), requester());
             case 4 -> new Command.Operate(pool(), operation(), requester());
             case 5 -> new Command.RaiseRules(any(RulesVersion.class));
+            case 6 -> new Command.UpdateCheckpoints(pool(), labels(), bool(), requester());
             default -> new Command.Renewal(handle(), random.nextLong(), holding());
         };
     }
@@ -127,7 +131,9 @@ public final class RandomValues {
                 instanceAttributes(),
                 holding(),
                 random.nextBoolean(),
-                random.nextBoolean());
+                random.nextBoolean(),
+                maybe(() -> new CheckpointWrite(number(), labels())),
+                bool() ? 0 : positive() % 100_000);
     }
 
     private Command leave() {
@@ -214,7 +220,19 @@ public final class RandomValues {
                 time(),
                 list(3, this::dualClaim),
                 list(6, () -> change(name)),
-                List.copyOf(instances.values()));
+                List.copyOf(instances.values()),
+                random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
+                random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()));
+    }
+
+    private PoolCheckpoints checkpoints() {
+        return new PoolCheckpoints(
+                labels(),
+                number(),
+                number(),
+                number(),
+                time(),
+                list(3, () -> new PoolCheckpoints.Receipt(instance(), incarnation(), number(), number())));
     }
 
     public LeaseState leaseState() {
@@ -290,7 +308,14 @@ public final class RandomValues {
     InstanceAttributes instanceAttributes() {
         byte[] info = new byte[random.nextInt(20)];
         random.nextBytes(info);
-        return new InstanceAttributes(random.nextBoolean(), text(), random.nextInt(), text(), labels(), Info.of(info));
+        return new InstanceAttributes(
+                random.nextBoolean(),
+                text(),
+                random.nextInt(),
+                text(),
+                labels(),
+                Info.of(info),
+                bool() ? 0 : positive() % 100_000);
     }
 
     SortedMap<String, String> labels() {

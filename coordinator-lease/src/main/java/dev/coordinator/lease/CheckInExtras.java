@@ -1,0 +1,28 @@
+package dev.coordinator.lease;
+
+import java.util.Optional;
+
+/**
+ * Parts of the result of a check-in that are rare. Renewals share {@link #NONE}.
+ *
+ * @param checkpoints all checkpoints of the pool, for the holder of the lease
+ * @param write the result of the write in the check-in
+ * @param leaseTtlNotice why the pool does not use the lease that the instance states; empty if it does
+ */
+public record CheckInExtras(
+        Optional<CheckpointsView> checkpoints, Optional<CheckpointResult> write, String leaseTtlNotice) {
+
+    public static final CheckInExtras NONE = new CheckInExtras(Optional.empty(), Optional.empty(), "");
+
+    CheckInExtras withCheckpoints(CheckpointsView view) {
+        return new CheckInExtras(Optional.of(view), write, leaseTtlNotice);
+    }
+
+    public CheckInExtras withWrite(CheckpointResult result) {
+        return new CheckInExtras(checkpoints, Optional.of(result), leaseTtlNotice);
+    }
+
+    public CheckInExtras withLeaseTtlNotice(String notice) {
+        return notice.equals(leaseTtlNotice) ? this : new CheckInExtras(checkpoints, write, notice);
+    }
+}

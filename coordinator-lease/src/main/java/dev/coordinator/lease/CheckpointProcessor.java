@@ -1,0 +1,180 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.Command.ReportedEpoch;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Processor of the writes of checkpoints, by primaries and operators. Also decides when a primary receives them. */
+final class CheckpointProcessor {
+
+    /** Keeps a list of names in the history about as short as a comment. */
+    private static final int MAX_LISTED_CHARACTERS = 256;
+
+    private final ApplyContext context;
+    private final Pools pools;
+
+    CheckpointProcessor(ApplyContext context, Pools pools) {
+        this.context = context;
+        this.pools = pools;
+    }
+
+    /**
+     * Applies the write of a check-in, if it has one. Must be called before the check-in can end the lease.
+     *
+     * @param isLatest whether the check-in is certainly later than all that were applied for its incarnation
+     */
+    CheckInExtras write(Pool pool, Command.CheckIn checkIn, boolean isLatest) {
+        if (checkIn.write().isEmpty()) {
+            return CheckInExtras.NONE;
+        }
+        if (!context.usesRules(RulesVersion.V3)) {
+            return CheckInExtras.NONE.withWrite(CheckpointResult.NOT_FINALIZED);
+        }
+        CheckpointWrite write = checkIn.write().get();
+        PoolCheckpoints before = pool.checkpoints();
+        PoolCheckpoints.Receipt receipt = new PoolCheckpoints.Receipt(
+                checkIn.instance(), checkIn.incarnation(), write.epoch(), write.fingerprint());
+        if (!isLatest
+                || pool.epochHeldBy(checkIn.instance(), checkIn.incarnation())
+                        .filter(held -> held.number() == write.epoch())
+                        .isEmpty()) {
+            return CheckInExtras.NONE.withWrite(
+                    before.receipts().contains(receipt) ? CheckpointResult.CONFIRMED : notHolder(write));
+        }
+        SortedMap<String, String> after = before.valuesAfter(write.values());
+        Optional<CheckpointResult> rejection = rejection(before, write.values(), after);
+        if (rejection.isPresent()) {
+            return CheckInExtras.NONE.withWrite(rejection.get());
+        }
+        store(pool, after, write.epoch(), before.announcedUntil(), before.receiptsWith(receipt));
+        return CheckInExtras.NONE.withWrite(CheckpointResult.CONFIRMED).withCheckpoints(view(pool));
+    }
+
+    private static CheckpointResult notHolder(CheckpointWrite write) {
+        return new CheckpointResult(
+                CheckpointResult.WriteOutcome.NOT_HOLDER,
+                "only the primary writes checkpoints, and this run does not hold epoch "
+                        + Long.toUnsignedString(write.epoch()));
+    }
+
+    /**
+     * Adds the checkpoints to the response for the holder of the lease, unless it has them already. It has them when it
+     * reports its epoch, which it learns only from a response that contains them.
+     */
+    CheckInExtras deliver(Pool pool, ReportedEpoch reported, LeaseEpoch held, CheckInExtras extras) {
+        boolean isAnnounced = pool.checkpoints().announcedUntil().isAfter(context.now());
+        boolean knowsEpoch = reported instanceof ReportedEpoch.Claimed claimed && claimed.number() == held.number();
+        if ((knowsEpoch && !isAnnounced) || !context.usesRules(RulesVersion.V3)) {
+            return extras;
+        }
+        CheckpointsView view = view(pool);
+        return isAnnounced || view.mayBeOld() || !view.values().isEmpty() ? extras.withCheckpoints(view) : extras;
+    }
+
+    /** Applies the request of an operator. */
+    CommandResult update(Command.UpdateCheckpoints update) {
+        if (!context.usesRules(RulesVersion.V3)) {
+            return CheckpointResult.NOT_FINALIZED.toRejection();
+        }
+        Optional<Pool> known = pools.find(update.pool());
+        if (known.isEmpty()) {
+            return CommandResult.Rejected.unknownPool(update.pool());
+        }
+        Pool pool = known.get();
+        if (pool.leaseState() instanceof LeaseState.Deleted) {
+            return CommandResult.Rejected.poolDeleted(pool.name());
+        }
+        PoolCheckpoints before = pool.checkpoints();
+        SortedMap<String, String> after = (update.clear() ? PoolCheckpoints.NONE : before).valuesAfter(update.values());
+        Optional<CheckpointResult> rejection = rejection(before, update.values(), after);
+        if (rejection.isPresent()) {
+            return rejection.get().toRejection();
+        }
+        store(pool, after, 0, endOfAnnouncement(pool), before.receipts());
+        recordChange(pool, update, before.values());
+        CommandResult updated = new CommandResult.CheckpointsUpdated(view(pool));
+        pools.reschedule(context, pool);
+        return updated;
+    }
+
+    /** A holder that stays primary receives a response before its present deadline. */
+    private ClusterTime endOfAnnouncement(Pool pool) {
+        ClusterTime afterOneTtl = context.now().plusMillis(pool.settings().leaseTtlMillis());
+        return pool.held()
+                .map(held -> ClusterTime.later(held.deadline(), afterOneTtl))
+                .orElse(ClusterTime.ZERO);
+    }
+
+    /** A write that needs no additional space is accepted in a full cluster, too. */
+    private Optional<CheckpointResult> rejection(
+            PoolCheckpoints before, SortedMap<String, String> changes, SortedMap<String, String> after) {
+        Optional<CheckpointResult> ofPool =
+                PoolCheckpoints.rejectionOf(changes).or(() -> PoolCheckpoints.rejectionBySize(after));
+        long growth = PoolCheckpoints.storedBytes(after) - PoolCheckpoints.storedBytes(before.values());
+        long total = pools.checkpointBytes() + growth;
+        long limit = pools.limits().checkpointBytes();
+        if (ofPool.isPresent() || growth <= 0 || total <= limit) {
+            return ofPool;
+        }
+        return Optional.of(new CheckpointResult(
+                CheckpointResult.WriteOutcome.CLUSTER_FULL,
+                "the checkpoints of all pools have at most " + limit + " bytes, not " + total
+                        + "; clear those that are no longer needed"));
+    }
+
+    private void store(
+            Pool pool,
+            SortedMap<String, String> values,
+            long epoch,
+            ClusterTime announcedUntil,
+            List<PoolCheckpoints.Receipt> receipts) {
+        pools.setCheckpoints(
+                pool,
+                new PoolCheckpoints(
+                        values,
+                        epoch,
+                        context.wallMillis(),
+                        context.idAllocator().lastEpoch(),
+                        announcedUntil,
+                        receipts));
+    }
+
+    private CheckpointsView view(Pool pool) {
+        return CheckpointsView.of(pool.checkpoints(), context.idAllocator());
+    }
+
+    /** The comment becomes part of the replicated state: another text needs a new {@link RulesVersion}. */
+    private void recordChange(Pool pool, Command.UpdateCheckpoints update, SortedMap<String, String> before) {
+        SortedMap<String, String> after = pool.checkpoints().values();
+        String names = Stream.of(
+                        listed(
+                                "set",
+                                List.copyOf(update.values().keySet()).stream()
+                                        .filter(name -> after.get(name) != null)
+                                        .toList()),
+                        listed(
+                                "removed",
+                                List.copyOf(before.keySet()).stream()
+                                        .filter(name -> !after.containsKey(name))
+                                        .toList()),
+                        update.requester().comment())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        Trigger trigger = Trigger.requestedBy(new Requester(update.requester().name(), names), ChangeCause.REQUESTED);
+        pool.recordChange(context, ChangeKind.CHECKPOINTS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
+    }
+
+    private static String listed(String verb, List<String> names) {
+        String all = String.join(", ", names);
+        if (all.length() > MAX_LISTED_CHARACTERS) {
+            return verb + " " + names.get(0) + " and " + (names.size() - 1) + " more";
+        }
+        return names.isEmpty() ? "" : verb + " " + all;
+    }
+}

@@ -1,0 +1,22 @@
+package dev.coordinator.lease;
+
+import java.util.SortedMap;
+
+/**
+ * Read-only view of the checkpoints of a pool, as a primary receives them.
+ *
+ * @param values in order of name
+ * @param mayBeOld whether the cluster was restored after the last write, so that confirmed writes may be missing
+ */
+public record CheckpointsView(SortedMap<String, String> values, boolean mayBeOld) {
+
+    static CheckpointsView of(PoolCheckpoints checkpoints, IdAllocator idAllocator) {
+        return new CheckpointsView(checkpoints.values(), idAllocator.wasRestoredSince(checkpoints.clusterEpoch()));
+    }
+
+    /** Omits the values, which must not appear in logs. */
+    @Override
+    public String toString() {
+        return values.keySet() + (mayBeOld ? ", may be old" : "");
+    }
+}
