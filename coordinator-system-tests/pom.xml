@@ -287,6 +287,8 @@
               <includes>
                 <include>**/SiteFigures.java</include>
               </includes>
+              <!-- As for the figures: this process generates the load. -->
+              <argLine>${test.jvm} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</argLine>
             </configuration>
           </plugin>
         </plugins>
