@@ -109,6 +109,15 @@ final class ArchitectureTest {
     }
 
     @Test
+    void transportDoesNotDependOnTheRaftNode() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(SERVER + ".raft.transport")
+                .should()
+                .dependOnClassesThat(resideInAPackage(SERVER + ".raft")));
+    }
+
+    @Test
     void packagesHaveNoCycles() {
         check(slices().matching(SERVER + ".(*)..").should().beFreeOfCycles());
         check(slices().matching(CLIENT + ".(**)").should().beFreeOfCycles());

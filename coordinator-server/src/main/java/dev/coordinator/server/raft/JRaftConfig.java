@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.server.tls.ListenerTls;
 import java.time.Duration;
 import java.util.Collection;

@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
  * <p>Properties given on the command line take precedence. The launch script sets the same properties; they are
  * repeated here so that they apply however a node is started.
  */
-final class JRaftProcessSetup {
+public final class JRaftProcessSetup {
 
     private static final String LARGE_POOL = "1000";
     private static final int GROUP_THREADS = 8;
@@ -26,7 +26,7 @@ final class JRaftProcessSetup {
 
     private JRaftProcessSetup() {}
 
-    static synchronized void prepare(String group) {
+    public static synchronized void prepare(String group) {
         if (!prepared) {
             setSystemProperties();
             requireOwnRpcFactory();

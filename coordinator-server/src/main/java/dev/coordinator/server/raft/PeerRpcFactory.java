@@ -7,7 +7,10 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import dev.coordinator.server.raft.JRaftConfig.JRaftNodeOptions;
-import dev.coordinator.server.raft.PeerServer.PeerHostVerifier;
+import dev.coordinator.server.raft.transport.PeerClient;
+import dev.coordinator.server.raft.transport.PeerRpc;
+import dev.coordinator.server.raft.transport.PeerServer;
+import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

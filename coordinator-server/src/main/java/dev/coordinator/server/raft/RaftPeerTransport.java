@@ -8,17 +8,16 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
-import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
+import dev.coordinator.server.raft.transport.NodeInfoProtocol;
+import dev.coordinator.server.raft.transport.PeerClient;
+import dev.coordinator.server.raft.transport.PeerRpcMessage;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerRequestHandler;
 import dev.coordinator.server.tls.ListenerTls;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -28,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -309,84 +307,6 @@ final class RaftPeerTransport implements PeerTransport {
         @Override
         public Executor executor() {
             return executor;
-        }
-    }
-
-    /**
-     * Protocol by which one node asks another for its {@link NodeInfo}. The response is one line of text.
-     *
-     * <p>The line has four fields in fixed order, then any number of the form {@code name=value}. Unknown ones are
-     * ignored, and each is optional.
-     *
-     * <p>The request names the cluster with a question mark at the end, which no cluster id has. Its body is the sender's
-     * roster, for nodes that have yet to join.
-     */
-    static final class NodeInfoProtocol {
-
-        private static final String DRAINING = "aside";
-        private static final String READY = "ready";
-        private static final String APPLIED = "applied=";
-        private static final String RULES = "rules=";
-        private static final String PROMPT = "prompt_ms=";
-        private static final String STALLED = "stalled=yes";
-        private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
-
-        private NodeInfoProtocol() {}
-
-        /** @param roster encoded; empty: this node knows none */
-        static PeerRpcRequest request(String clusterId, byte[] roster) {
-            return new PeerRpcRequest(clusterId + "?", roster);
-        }
-
-        static boolean isRequest(PeerRpcRequest request, String clusterId) {
-            return request.clusterId().equals(clusterId + "?");
-        }
-
-        static byte[] encode(NodeInfo nodeInfo) {
-            List<String> fields = new ArrayList<>(List.of(
-                    nodeInfo.node().value(),
-                    nodeInfo.storageId().toString(),
-                    Long.toString(nodeInfo.lastLogIndex()),
-                    nodeInfo.draining() ? DRAINING : READY));
-            nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
-            fields.add(RULES + nodeInfo.newestRules());
-            nodeInfo.progress()
-                    .ifPresent(
-                            progress -> fields.add(PROMPT + progress.promptFor().toMillis()));
-            if (nodeInfo.isStalled()) {
-                fields.add(STALLED);
-            }
-            return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
-        }
-
-        /** Empty if the bytes are invalid. */
-        static Optional<NodeInfo> parse(byte[] bytes) {
-            List<String> fields = List.of(new String(bytes, StandardCharsets.UTF_8).split(" ", -1));
-            try {
-                return Optional.of(new NodeInfo(
-                        new NodeId(fields.get(0)),
-                        new StorageId(Integer.parseInt(fields.get(1))),
-                        Long.parseLong(fields.get(2)),
-                        fields.size() > 3 && fields.get(3).equals(DRAINING),
-                        value(fields, APPLIED).flatMap(LogChecksum::parse),
-                        value(fields, RULES).filter(NUMBER.asMatchPredicate()).stream()
-                                .mapToInt(Integer::parseInt)
-                                .findFirst()
-                                .orElse(1),
-                        value(fields, PROMPT)
-                                .filter(NUMBER.asMatchPredicate())
-                                .map(millis -> new NodeInfo.NodeProgress(
-                                        Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED)))));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
-                return Optional.empty();
-            }
-        }
-
-        private static Optional<String> value(List<String> fields, String name) {
-            return fields.stream()
-                    .filter(field -> field.startsWith(name))
-                    .map(field -> field.substring(name.length()))
-                    .findFirst();
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.raft.transport.PeerRpcMessage;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerCallback;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toUnmodifiableMap;
@@ -14,8 +14,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -27,7 +27,7 @@ import java.util.Optional;
  * <p>The numbers are part of the protocol between releases, so none may ever be reused.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The parsers are stateless.
-enum PeerRpc {
+public enum PeerRpc {
     APPEND_ENTRIES(
             1,
             AppendEntriesRequest.class,
@@ -79,7 +79,7 @@ enum PeerRpc {
         return Optional.ofNullable(BY_NUMBER.get(number));
     }
 
-    byte number() {
+    public byte number() {
         return number;
     }
 

@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
@@ -6,8 +6,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.server.fuzz.FuzzTarget;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
+import dev.coordinator.server.raft.JRaftProcessSetup;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;

@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -10,9 +10,10 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.EventLoops;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.PeerTls.PeerAuthHandler;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * five nodes silently cut off, there was no leader for a minute. A candidate therefore waits at most
  * {@value #MAX_SYNC_WAIT_MILLIS} ms for each peer.
  */
-final class PeerClient implements RpcClient {
+public final class PeerClient implements RpcClient {
 
     /**
      * After this long without a message a keepalive is sent to the peer; after as long again the connection is closed.
@@ -54,7 +55,7 @@ final class PeerClient implements RpcClient {
     static final int KEEPALIVE_SECONDS = 5;
 
     /** Permission for a request that needs no check. */
-    static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
+    public static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final long MAX_SYNC_WAIT_MILLIS = 50;
@@ -76,7 +77,10 @@ final class PeerClient implements RpcClient {
             1,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            NonRejectingExecutors.threadFactory("raft-dial"));
+            new ThreadFactoryBuilder()
+                    .setDaemon(true)
+                    .setNameFormat("raft-dial-%d")
+                    .build());
 
     private final EventLoops eventLoops = EventLoops.start("raft-out", THREADS);
     private final ConcurrentMap<Endpoint, CompletableFuture<Void>> attempts = new ConcurrentHashMap<>();
@@ -90,17 +94,17 @@ final class PeerClient implements RpcClient {
     private volatile boolean closed;
 
     /** Sets how peer names are resolved to addresses. To be called before the first request. */
-    void resolveAddressesWith(Function<Endpoint, Optional<Endpoint>> newResolver) {
+    public void resolveAddressesWith(Function<Endpoint, Optional<Endpoint>> newResolver) {
         addressResolver = newResolver;
     }
 
     /** Sets what decides whether a request is sent or fails. To be called before the first request. */
-    void checkRequestsWith(Function<Object, CompletableFuture<Boolean>> newPermission) {
+    public void checkRequestsWith(Function<Object, CompletableFuture<Boolean>> newPermission) {
         permission = newPermission;
     }
 
     /** Enables TLS: peers must authenticate before anything is sent to them. To be called before the first request. */
-    void enableTls(ListenerTls listener) {
+    public void enableTls(ListenerTls listener) {
         tls = Optional.of(PeerTls.forClient(listener));
     }
 
@@ -113,7 +117,7 @@ final class PeerClient implements RpcClient {
      * Starts an attempt to connect, unless one is in progress. The future completes when the attempt has ended,
      * successfully or not; {@link #checkConnection} tells which.
      */
-    CompletableFuture<Void> connect(Endpoint peer) {
+    public CompletableFuture<Void> connect(Endpoint peer) {
         try {
             return attempts.computeIfAbsent(
                     peer, absent -> CompletableFuture.runAsync(() -> connectBlocking(absent), CONNECTORS));
@@ -255,7 +259,7 @@ final class PeerClient implements RpcClient {
     }
 
     /** Sends a one-way message if the peer is connected; otherwise connects to it for the next time. */
-    void sendOneWay(Endpoint peer, PeerRpcRequest message) throws RemotingException {
+    public void sendOneWay(Endpoint peer, PeerRpcRequest message) throws RemotingException {
         Optional<PeerConnection> connection = connectionOrConnect(peer);
         if (connection.isPresent()) {
             connection.get().sendOneWay(message);

@@ -1,11 +1,11 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -1,13 +1,12 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.RaftPeerTransport.NodeInfoProtocol;
 import dev.coordinator.server.replication.PeerTransport;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Message between nodes in this product's own encoding, as opposed to the protobuf messages of JRaft. */
-interface PeerRpcMessage {
+public interface PeerRpcMessage {
 
     /** More than the largest batch of commands that a node forwards. */
     int MAX_BYTES = PeerTransport.MAX_MESSAGE_BYTES;
@@ -28,7 +27,7 @@ interface PeerRpcMessage {
         private static final byte[] NOTHING = {};
 
         /** What the other node did with the request. */
-        enum ResponseKind {
+        public enum ResponseKind {
             /** It was processed, and the body is the response. */
             HANDLED(0),
             /** It was not processed: it was for another cluster, or nothing is ready to process it yet. */
@@ -53,15 +52,15 @@ interface PeerRpcMessage {
             }
         }
 
-        static PeerRpcResponse handled(byte[] body) {
+        public static PeerRpcResponse handled(byte[] body) {
             return new PeerRpcResponse(ResponseKind.HANDLED, body);
         }
 
-        static PeerRpcResponse rejected() {
+        public static PeerRpcResponse rejected() {
             return new PeerRpcResponse(ResponseKind.REJECTED, NOTHING);
         }
 
-        static PeerRpcResponse failed() {
+        public static PeerRpcResponse failed() {
             return new PeerRpcResponse(ResponseKind.FAILED, NOTHING);
         }
 

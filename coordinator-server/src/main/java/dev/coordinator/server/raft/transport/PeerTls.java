@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.common.net.FairQuota;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** TLS on the raft port: adds it, and the authentication of the peer behind it, to a channel's pipeline. */
-final class PeerTls {
+public final class PeerTls {
 
     /** Limit for the whole handshake; a machine short of CPU needs a second. */
     static final long HANDSHAKE_MILLIS = 5_000;
@@ -47,10 +47,12 @@ final class PeerTls {
     }
 
     /**
+     * Returns the TLS of a listener.
+     *
      * @param isExpected whether a certificate is that of a node
      * @param onRejected runs for each rejected peer
      */
-    static PeerTls forServer(ListenerTls tls, Predicate<X509Certificate> isExpected, Runnable onRejected) {
+    public static PeerTls forServer(ListenerTls tls, Predicate<X509Certificate> isExpected, Runnable onRejected) {
         return new PeerTls(tls.serverContext(List.of()), isExpected, onRejected);
     }
 
@@ -60,7 +62,7 @@ final class PeerTls {
     }
 
     /** Adds TLS to a connection that this node accepted. */
-    void addTo(ChannelPipeline pipeline) {
+    public void addTo(ChannelPipeline pipeline) {
         add(context.newHandler(pipeline.channel().alloc()), pipeline);
     }
 

@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.RateLimiter;
-import dev.coordinator.server.raft.PeerTls.PeerAuthHandler;
+import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import io.netty.bootstrap.ServerBootstrap;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Server on the raft port. Processors without an executor run on the event loop of the connection, in the order of the
  * requests; this saves a thread switch for each batch of entries.
  */
-final class PeerServer implements RpcServer {
+public final class PeerServer implements RpcServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
@@ -86,7 +86,7 @@ final class PeerServer implements RpcServer {
      * @param hosts verifies the hosts in their certificates
      * @param meter runs for each rejected peer
      */
-    PeerServer(Endpoint bind, Optional<ListenerTls> tls, PeerHostVerifier hosts, Runnable meter) {
+    public PeerServer(Endpoint bind, Optional<ListenerTls> tls, PeerHostVerifier hosts, Runnable meter) {
         this.address = new InetSocketAddress(bind.getIp(), bind.getPort());
         this.hosts = hosts;
         this.tls = tls.map(ours -> PeerTls.forServer(ours, this::isAdmitted, meter));
@@ -106,7 +106,7 @@ final class PeerServer implements RpcServer {
      * @param knowsRoster whether this node knows the current members; until then a certificate that was never known may be
      *     that of a node that has just joined
      */
-    void disconnectFormerNodes(boolean knowsRoster) {
+    public void disconnectFormerNodes(boolean knowsRoster) {
         admittedCertificates.forEach((certificate, wasKnown) -> {
             if (hosts.isKnownNode(certificate)) {
                 admittedCertificates.put(certificate, true);
@@ -332,10 +332,10 @@ final class PeerServer implements RpcServer {
      * has had no leader for a while: it may have missed that a node joined, and could otherwise be locked out
      * permanently.
      */
-    static final class PeerHostVerifier {
+    public static final class PeerHostVerifier {
 
         /** Accepts every peer; for servers that request no certificates. */
-        static final PeerHostVerifier ANY = new PeerHostVerifier(List::of, () -> true);
+        public static final PeerHostVerifier ANY = new PeerHostVerifier(List::of, () -> true);
 
         private final Supplier<List<String>> hosts;
         private final BooleanSupplier mayBeOutdated;
@@ -344,7 +344,7 @@ final class PeerServer implements RpcServer {
          * @param hosts where the nodes listen, as far as known
          * @param mayBeOutdated whether this node may have missed changes to the members
          */
-        PeerHostVerifier(Supplier<List<String>> hosts, BooleanSupplier mayBeOutdated) {
+        public PeerHostVerifier(Supplier<List<String>> hosts, BooleanSupplier mayBeOutdated) {
             this.hosts = hosts;
             this.mayBeOutdated = mayBeOutdated;
         }

@@ -1,4 +1,4 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
@@ -16,10 +16,10 @@ import java.nio.ByteBuffer;
  * <p>The kind is the number of a {@link PeerRpc} for a request, otherwise one of the constants below. A response
  * has the number of its request; a request without a response has the number 0.
  */
-final class PeerFrameCodec {
+public final class PeerFrameCodec {
 
     /** More than the largest entry: a batch of 1 MiB and one request of 16 MiB. */
-    static final int MAX_BYTES = 32 << 20;
+    public static final int MAX_BYTES = 32 << 20;
 
     static final byte RESPONSE = 0;
     /** An error response: the message is an {@code ErrorResponse}. */

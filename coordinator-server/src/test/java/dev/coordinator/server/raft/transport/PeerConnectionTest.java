@@ -1,12 +1,12 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.PeerRpcMessage.PeerRpcResponse;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -1,11 +1,11 @@
-package dev.coordinator.server.raft;
+package dev.coordinator.server.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Callback that keeps how a request to a peer ended. */
-record RecordingReplyCallback(CompletableFuture<Object> answer) implements InvokeCallback {
+public record RecordingReplyCallback(CompletableFuture<Object> answer) implements InvokeCallback {
 
     @Override
     public void complete(@Nullable Object result, @Nullable Throwable failure) {

@@ -1,0 +1,90 @@
+package dev.coordinator.server.raft.transport;
+
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Protocol by which one node asks another for its {@link NodeInfo}. The response is one line of text.
+ *
+ * <p>The line has four fields in fixed order, then any number of the form {@code name=value}. Unknown ones are
+ * ignored, and each is optional.
+ *
+ * <p>The request names the cluster with a question mark at the end, which no cluster id has. Its body is the sender's
+ * roster, for nodes that have yet to join.
+ */
+public final class NodeInfoProtocol {
+
+    private static final String DRAINING = "aside";
+    private static final String READY = "ready";
+    private static final String APPLIED = "applied=";
+    private static final String RULES = "rules=";
+    private static final String PROMPT = "prompt_ms=";
+    private static final String STALLED = "stalled=yes";
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+
+    private NodeInfoProtocol() {}
+
+    /** Returns a request with the encoded roster, which is empty if this node knows none. */
+    public static PeerRpcRequest request(String clusterId, byte[] roster) {
+        return new PeerRpcRequest(clusterId + "?", roster);
+    }
+
+    public static boolean isRequest(PeerRpcRequest request, String clusterId) {
+        return request.clusterId().equals(clusterId + "?");
+    }
+
+    public static byte[] encode(NodeInfo nodeInfo) {
+        List<String> fields = new ArrayList<>(List.of(
+                nodeInfo.node().value(),
+                nodeInfo.storageId().toString(),
+                Long.toString(nodeInfo.lastLogIndex()),
+                nodeInfo.draining() ? DRAINING : READY));
+        nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
+        fields.add(RULES + nodeInfo.newestRules());
+        nodeInfo.progress()
+                .ifPresent(progress -> fields.add(PROMPT + progress.promptFor().toMillis()));
+        if (nodeInfo.isStalled()) {
+            fields.add(STALLED);
+        }
+        return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Empty if the bytes are invalid. */
+    public static Optional<NodeInfo> parse(byte[] bytes) {
+        List<String> fields = List.of(new String(bytes, StandardCharsets.UTF_8).split(" ", -1));
+        try {
+            return Optional.of(new NodeInfo(
+                    new NodeId(fields.get(0)),
+                    new StorageId(Integer.parseInt(fields.get(1))),
+                    Long.parseLong(fields.get(2)),
+                    fields.size() > 3 && fields.get(3).equals(DRAINING),
+                    value(fields, APPLIED).flatMap(LogChecksum::parse),
+                    value(fields, RULES).filter(NUMBER.asMatchPredicate()).stream()
+                            .mapToInt(Integer::parseInt)
+                            .findFirst()
+                            .orElse(1),
+                    value(fields, PROMPT)
+                            .filter(NUMBER.asMatchPredicate())
+                            .map(millis -> new NodeInfo.NodeProgress(
+                                    Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED)))));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> value(List<String> fields, String name) {
+        return fields.stream()
+                .filter(field -> field.startsWith(name))
+                .map(field -> field.substring(name.length()))
+                .findFirst();
+    }
+}
