@@ -156,9 +156,7 @@ check_in() { # sets $after, the milliseconds until the next check-in
     [[ $answered == "$role" ]] || log "${answered#ROLE_} (${reason#ROLE_REASON_})"
     role=$answered
     if [[ $role == ROLE_SUPERSEDED ]]; then
-        stop
-        echo "another run has replaced this instance" >&2
-        exit 1
+        leaving=superseded after=0 # so that the next run needn't wait for the end of this run's lease
     elif [[ $reason == ROLE_REASON_PROVE_INCARNATION ]]; then
         after=0
     elif [[ $role == ROLE_PRIMARY ]]; then
@@ -222,7 +220,7 @@ missed() {
 }
 
 trap 'rm -f "$response" "$response.head" "$response.error"' EXIT
-trap 'leaving=1; [[ -n $child ]] && kill "$child" 2>/dev/null' TERM INT
+trap 'leaving=${leaving:-1}; [[ -n $child ]] && kill "$child" 2>/dev/null' TERM INT
 log "checking in at ${urls[*]}"
 read_clock
 while [[ -z $leaving ]]; do
@@ -240,3 +238,7 @@ for ((until = now + 5000; now < until; )); do
     sleep 0.2
     read_clock 200
 done
+if [[ $leaving == superseded ]]; then
+    echo "another run has replaced this instance" >&2
+    exit 1
+fi

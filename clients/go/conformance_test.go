@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log"
 	"os"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 )
@@ -21,17 +21,27 @@ func TestConformance(t *testing.T) {
 	var table struct {
 		Response map[string]any
 		Cases    []struct {
-			Name             string
-			Steps            []step
-			ProgressDeadline float64
+			Name                       string
+			Steps                      []step
+			ProgressDeadline, LeaseTTL float64
+		}
+		Spread []struct {
+			Pool, Instance string
+			Priority, Sent int
 		}
 	}
 	if err := json.Unmarshal(text, &table); err != nil {
 		t.Fatal(err)
 	}
+	for _, row := range table.Spread {
+		sent := attributesOf(Member{Pool: row.Pool, Instance: row.Instance, Priority: row.Priority, Spread: true})["priority"]
+		if sent != row.Sent {
+			t.Errorf("%v: sent %v", row, sent)
+		}
+	}
 	for _, each := range table.Cases {
 		t.Run(each.Name, func(t *testing.T) {
-			run := newScriptedRun(table.Response, seconds(each.ProgressDeadline))
+			run := newScriptedRun(table.Response, seconds(each.ProgressDeadline), seconds(each.LeaseTTL))
 			for number, step := range each.Steps {
 				if err := run.check(step); err != nil {
 					t.Fatalf("step %d: %v", number+1, err)
@@ -59,6 +69,10 @@ type step struct {
 	Shows                map[string]any
 	Failure, Error       string
 	Progress, FirstFails bool
+
+	Write   map[string]string
+	Written []string
+	Notices int
 }
 
 // scriptedRun is one case: the client with scripted nodes and clocks.
@@ -71,13 +85,16 @@ type scriptedRun struct {
 	sent              []*request
 	expected          int // number of requests that the case has named
 	grants            []*grant
+	writes            []<-chan *CheckpointError
+	written           []string
+	log               strings.Builder
 }
 
-func newScriptedRun(response map[string]any, progressDeadline time.Duration) *scriptedRun {
-	member := Member{Pool: "billing", Instance: "billing-1", ProgressDeadline: progressDeadline}
+func newScriptedRun(response map[string]any, progressDeadline, leaseTTL time.Duration) *scriptedRun {
+	member := Member{Pool: "billing", Instance: "billing-1", ProgressDeadline: progressDeadline, LeaseTTL: leaseTTL}
 	r := &scriptedRun{response: response, member: member, monotonic: 1000 * time.Second, uptime: 5000 * time.Second}
 	r.clock = newLeaseClock(func() time.Duration { return r.monotonic }, func() time.Duration { return r.uptime })
-	r.machine = newStateMachine(member, []string{"http://n1", "http://n2", "http://n3"}, 5, log.New(io.Discard, "", 0))
+	r.machine = newStateMachine(member, []string{"http://n1", "http://n2", "http://n3"}, 5, log.New(&r.log, "", 0))
 	r.poll()
 	return r
 }
@@ -208,6 +225,16 @@ func (r *scriptedRun) check(s step) error {
 		r.machine.update(r.clock.now(), r.member)
 	case s.Progress:
 		r.machine.progress(r.clock.now(), r.machine.grant)
+	case s.Write != nil:
+		r.writes = append(r.writes, r.machine.write(r.clock.now(), r.grants[0], s.Write))
+		r.written = append(r.written, "PENDING")
+		r.poll()
+	case s.Written != nil:
+		return r.compareWrites(s.Written)
+	case s.Notices != 0:
+		if strings.Count(r.log.String(), "stated lease") != s.Notices {
+			return errors.New(r.log.String())
+		}
 	case s.Shows != nil:
 		return r.shows(s.Shows)
 	case s.Stopped:
@@ -227,6 +254,22 @@ func (r *scriptedRun) check(s step) error {
 	return nil
 }
 
+func (r *scriptedRun) compareWrites(expected []string) error {
+	for place, result := range r.writes {
+		select {
+		case err := <-result:
+			if r.written[place] = "CONFIRMED"; err != nil {
+				r.written[place] = err.Reason
+			}
+		default:
+		}
+	}
+	if !reflect.DeepEqual(r.written, expected) {
+		return fmt.Errorf("written: %v", r.written)
+	}
+	return nil
+}
+
 func (r *scriptedRun) shows(expected map[string]any) error {
 	status := r.machine.status(r.clock.now())
 	shown := map[string]any{"role": status.Role, "reason": status.Reason, "fails": status.Failure != ""}
@@ -235,9 +278,14 @@ func (r *scriptedRun) shows(expected map[string]any) error {
 	}
 	if r.machine.grant != nil {
 		shown["signedToken"] = r.machine.grant.signedToken
+		values := map[string]any{}
+		for name, value := range r.machine.grant.checkpoints.Values {
+			values[name] = value
+		}
+		shown["checkpoints"], shown["mayBeOld"] = values, r.machine.grant.checkpoints.MayBeOld
 	}
 	for name, value := range expected {
-		if shown[name] != value {
+		if !reflect.DeepEqual(shown[name], value) {
 			return fmt.Errorf("%s should be %v: %v", name, value, shown)
 		}
 	}

@@ -1,9 +1,12 @@
 package coordinator
 
 import (
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf16"
 )
@@ -28,6 +31,10 @@ func (m Member) validate() error {
 		return invalid("Address", "at most 256 characters", m.Address)
 	case m.Priority < -1_000_000 || m.Priority > 1_000_000:
 		return invalid("Priority", "from -1000000 to 1000000", m.Priority)
+	case m.Spread && (m.Priority < -999 || m.Priority > 999):
+		return invalid("Priority", "from -999 to 999 with Spread", m.Priority)
+	case m.LeaseTTL != 0 && (m.LeaseTTL < time.Second || m.LeaseTTL > 3*time.Hour):
+		return invalid("LeaseTTL", "from 1 s to 3 h", m.LeaseTTL)
 	case len(m.Labels) > 16:
 		return invalid("the number of Labels", "at most 16", len(m.Labels))
 	case !resourcePattern.MatchString(m.SignedTokensFor):
@@ -44,6 +51,15 @@ func (m Member) validate() error {
 		}
 	}
 	return nil
+}
+
+// sentPriority returns the priority that the cluster receives.
+func (m Member) sentPriority() int {
+	if !m.Spread {
+		return m.Priority
+	}
+	digest := sha256.Sum256([]byte(m.Pool + " " + m.Instance))
+	return m.Priority*1000 - int(binary.BigEndian.Uint32(digest[:])%1000)
 }
 
 func invalid(field, rule string, value any) error {

@@ -46,6 +46,10 @@ type Member struct {
 	ProgressDeadline time.Duration
 	// Retry keeps the instance in the pool when its work fails. The work runs again after a rest, or on another instance.
 	Retry bool
+	// LeaseTTL is the lease that the application wants for its pool, from 1 s to 3 h. An operator's settings win.
+	LeaseTTL time.Duration
+	// Spread makes each pool prefer another instance, so that primaries spread. A higher Priority, from -999 to 999, still wins.
+	Spread bool
 	// Standalone is for development: there is no cluster, and every instance is primary.
 	Standalone bool
 	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
@@ -179,6 +183,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 				failure = fmt.Errorf("%w: %s", ErrRejected, r.machine.failure)
 			}
 			return failure
+		case held != nil && held.stopped: // waits for its writes
 		case held != nil && held.mustStop(now):
 			r.machine.stopped(now, held) // has ended before its work began
 			continue

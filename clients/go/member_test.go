@@ -234,7 +234,7 @@ func TestRunsDifferInTheirPauses(t *testing.T) {
 func TestSupersededRunEnds(t *testing.T) {
 	node := startNode(t, "0", "ROLE_SUPERSEDED", nil)
 	err := node.member().Run(context.Background(), nil)
-	if err != ErrSuperseded || len(node.requests) != 1 {
+	if err != ErrSuperseded || len(node.requests) != 2 { // the check-in and the leave
 		t.Error(err, node.requests)
 	}
 }

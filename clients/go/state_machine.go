@@ -30,6 +30,8 @@ const (
 	minReturn     = 2 * time.Minute // until the first node is tried again
 	maxReturn     = 10 * time.Minute
 	returnTimeout = 2 * time.Second
+	oldNodes      = time.Minute // how long no lease is stated after a node has rejected that field
+	maxNotices    = 100
 	never         = time.Duration(1 << 62)
 )
 
@@ -42,6 +44,11 @@ type grant struct {
 	begin       time.Duration
 	stalls      time.Duration // unless the work reports progress
 	signedToken string
+
+	checkpoints Checkpoints
+	queue       checkpointQueue
+	stopped     bool // the work has ended
+	releases    bool // it has done so without having been asked to
 }
 
 func (g *grant) mustStop(now time.Duration) bool { return g.stop || now >= g.end || now >= g.stalls }
@@ -62,7 +69,7 @@ type request struct {
 //
 // It follows the rules for clients in docs/concepts.md; clients/conformance tests them.
 type stateMachine struct {
-	grant    *grant   // kept until its work has stopped
+	grant    *grant   // kept until its work has stopped and its writes have ended
 	inFlight *request // replaced when a later report voids its response
 	due      time.Duration
 	over     string // "left", "superseded" or "rejected"
@@ -94,6 +101,10 @@ type stateMachine struct {
 	last                  response
 	interval              time.Duration // between check-ins, by the last response
 
+	superseded    bool
+	statesLeaseAt time.Duration
+	notices       map[string]bool // that were logged
+
 	first     string        // node that was chosen at random
 	returnAt  time.Duration // when to try it again
 	returning bool          // whether the next request may do that
@@ -110,8 +121,11 @@ func attributesOf(m Member) map[string]any {
 	if m.Address != "" {
 		attributes["address"] = m.Address
 	}
-	if m.Priority != 0 {
-		attributes["priority"] = m.Priority
+	if priority := m.sentPriority(); priority != 0 {
+		attributes["priority"] = priority
+	}
+	if m.LeaseTTL != 0 {
+		attributes["leaseTtlMs"] = text(uint64(m.LeaseTTL.Milliseconds()))
 	}
 	if len(m.Labels) > 0 {
 		attributes["labels"] = m.Labels
@@ -139,6 +153,7 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 		random:      random,
 		logged:      map[string]bool{},
 
+		notices:          map[string]bool{},
 		first:            nodes[0],
 		returnAt:         never,
 		progressDeadline: m.ProgressDeadline,
@@ -166,6 +181,7 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 		}
 	} else {
 		r.path, r.timeout = m.path+":checkIn", maxTimeout
+		m.prompt = m.prompt || m.isWriting()
 		if m.returning && !m.prompt && !m.leaving {
 			r.node, r.returns, r.timeout = m.first, true, shorter(returnTimeout, m.interval/4)
 		}
@@ -182,6 +198,9 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	for name, value := range m.attributes {
 		r.body[name] = value
 	}
+	if now < m.statesLeaseAt {
+		delete(r.body, "leaseTtlMs")
+	}
 	if reason := m.unelectableReason(); reason != "" {
 		r.body["electable"], r.body["unelectableReason"] = false, reason
 	}
@@ -191,6 +210,7 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	switch {
 	case m.grant != nil:
 		r.body["holdingEpoch"] = text(m.grant.epoch)
+		m.grant.queue.attachTo(r.body)
 		if half := (m.grant.end - now) / 2; half < r.timeout {
 			r.timeout = half // leaves time to try another node
 		}
@@ -250,7 +270,18 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		transient = true
 	}
 	if r.leaves && !transient { // also if it is rejected
-		m.over, m.inFlight = "left", nil
+		m.left()
+		return
+	}
+	if status == 400 && r.body["leaseTtlMs"] != nil && strings.Contains(string(body), "leaseTtlMs: unknown field") {
+		m.statesLeaseAt = now + oldNodes
+		m.notice("the node runs a release that doesn't know it")
+		m.repeat(now, true)
+		return
+	}
+	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && !transient {
+		m.grant.queue.rejected(fmt.Sprintf("%d: %s", status, message(body)))
+		m.repeat(now, true)
 		return
 	}
 	if status == 400 && m.last.seq == 0 && strings.Contains(string(body), `"INVALID_FIELD"`) {
@@ -411,13 +442,40 @@ func (m *stateMachine) stopped(now time.Duration, g *grant) {
 		if m.unfit != "" && m.fitAt == never { // it has stalled
 			m.fitAt = now + time.Second
 		}
-		m.released = 0
-		if !g.mustStop(now) {
-			m.released = g.epoch
-		}
-		g.stop = true
-		m.grant, m.known = nil, true
-		m.sendNow(now)
+		g.releases = !g.mustStop(now)
+		g.stop, g.stopped = true, true
+		g.end = shorter(g.end, now+leavePatience) // for writes that still wait
+		m.expire(now)
+	}
+}
+
+// write sends a write of checkpoints after the earlier ones, if its grant is held. The result is nil if it is confirmed.
+func (m *stateMachine) write(now time.Duration, g *grant, values map[string]string) <-chan *CheckpointError {
+	m.expire(now)
+	w := &write{Epoch: g.epoch, Values: copied(values), result: make(chan *CheckpointError, 1)}
+	if _, err := afterWrite(nil, values); err != nil {
+		w.result <- err
+	} else if g != m.grant || g.stopped || now >= g.end {
+		w.result <- w.tooLate(false)
+	} else if g.queue.add(w); len(g.queue.writes) == 1 {
+		m.reportSoon(now)
+	}
+	return w.result
+}
+
+func (m *stateMachine) isWriting() bool { return m.grant != nil && len(m.grant.queue.writes) > 0 }
+
+func (m *stateMachine) left() {
+	m.over, m.inFlight = "left", nil
+	if m.superseded {
+		m.over = "superseded"
+	}
+}
+
+func (m *stateMachine) notice(text string) {
+	if text != "" && !m.notices[text] && len(m.notices) < maxNotices {
+		m.notices[text] = true
+		m.logger.Printf("%s: the stated lease is not used: %s", m.name, text)
 	}
 }
 
@@ -444,7 +502,17 @@ func (m *stateMachine) expire(now time.Duration) {
 		m.logger.Printf("%s: the lease has ended", m.name)
 		m.grant.stop = true
 	}
-	if m.grant != nil && m.grant.stalls <= now && now < m.grant.end && m.unfit == "" {
+	if m.grant != nil && now >= m.grant.end {
+		m.grant.queue.leaseEnded()
+	}
+	if m.grant != nil && m.grant.stopped && !m.isWriting() {
+		if m.released = 0; m.grant.releases {
+			m.released = m.grant.epoch
+		}
+		m.grant, m.known = nil, true
+		m.sendNow(now)
+	}
+	if m.grant != nil && m.grant.stalls <= now && now < m.grant.end && m.unfit == "" && !m.grant.stopped {
 		m.grant.stop = true
 		m.unfit = fmt.Sprintf("the work has made no progress for %g s", m.progressDeadline.Seconds())
 		m.reportSoon(now)
@@ -461,6 +529,7 @@ func (m *stateMachine) endLease(now time.Duration) {
 		if now < m.grant.end {
 			m.grant.end = now
 		}
+		m.grant.queue.leaseEnded()
 	}
 }
 
@@ -489,10 +558,15 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	} else {
 		m.nonce, m.challenges = "", 0
 	}
+	m.notice(a.notice)
+	if m.grant != nil {
+		m.grant.queue.answered(a.epoch, a.writeOutcome, a.writeMessage)
+	}
 	switch a.role {
 	case "ROLE_SUPERSEDED":
 		m.endLease(now)
-		m.over = "superseded"
+		m.superseded = true
+		m.leave(now) // so that the next run needn't wait for the end of this run's lease
 	case "ROLE_PRIMARY", "ROLE_DRAINING":
 		m.applyPrimary(now, r, a)
 	case "ROLE_STANDBY", "ROLE_UNELECTABLE":
@@ -514,6 +588,10 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.due = shorter(m.due, now+minPause)
 	}
 	m.prompt = m.prompt || news && r.wait > 0 // changes of the primary come in groups
+	if m.isWriting() {
+		m.due = now
+	}
+	m.expire(now) // the release may have waited for this response
 }
 
 // planReturn tries the first node again after some minutes, so that a restarted node gets its share of the clients back.
@@ -533,7 +611,7 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 	draining, end := a.role == "ROLE_DRAINING", r.sent+a.valid
 	switch {
 	case m.grant != nil && m.grant.epoch == a.epoch:
-		if now < m.grant.end && m.grant.end < end {
+		if now < m.grant.end && m.grant.end < end && !m.grant.stopped {
 			m.grant.end = end
 		}
 		m.grant.stop = m.grant.stop || draining
@@ -556,6 +634,9 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 	if m.grant != nil && m.grant.epoch == a.epoch {
 		if a.signedToken != "" {
 			m.grant.signedToken = a.signedToken
+		}
+		if a.checkpoints != nil {
+			m.grant.checkpoints = *a.checkpoints
 		}
 		m.renewBy = m.due
 		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && !m.grant.stop {
@@ -582,7 +663,7 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 			m.due += 250*time.Millisecond + time.Duration(m.random.Int63n(int64(250*time.Millisecond)))
 		}
 		if now >= m.givesUp {
-			m.over = "left" // a lease that the cluster still knows ends at its deadline
+			m.left() // a lease that the cluster still knows ends at its deadline
 		}
 		return
 	}
@@ -620,6 +701,9 @@ type response struct {
 	primary            Primary // zero if there is none
 	nextInLine         []string
 	paused             bool
+
+	checkpoints                        *Checkpoints // nil: no change
+	writeOutcome, writeMessage, notice string
 }
 
 // parse reads the response to a check-in. Values out of range never grant a lease.
@@ -633,12 +717,19 @@ func parse(body []byte) (response, error) {
 			InstanceID, Epoch, Address string
 			Labels                     map[string]string
 		}
+
+		Checkpoints     *Checkpoints
+		CheckpointWrite struct{ Outcome, Message string }
+		LeaseTTLNotice  string
 	}
 	if err := json.Unmarshal(body, &raw); err != nil {
 		return response{}, err
 	}
 	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
 	a.nextInLine, a.paused = raw.NextInLine, raw.Paused
+	a.checkpoints, a.notice = raw.Checkpoints, raw.LeaseTTLNotice
+	a.writeOutcome = strings.TrimPrefix(raw.CheckpointWrite.Outcome, "CHECKPOINT_OUTCOME_")
+	a.writeMessage = raw.CheckpointWrite.Message
 	if epoch, err := strconv.ParseUint(raw.Primary.Epoch, 10, 64); err == nil {
 		a.primary = Primary{raw.Primary.InstanceID, epoch, raw.Primary.Address, raw.Primary.Labels}
 	}

@@ -35,7 +35,7 @@ func (m *stateMachine) status(now time.Duration) Status {
 		UnelectableReason: m.unelectableReason(),
 	}
 	switch {
-	case m.over == "superseded":
+	case m.superseded:
 		status.Role = "SUPERSEDED"
 	case m.over != "":
 		status.Role = "CLOSED"
@@ -52,7 +52,7 @@ func (m *stateMachine) status(now time.Duration) Status {
 		status.Reason = strings.TrimPrefix(last.reason, "ROLE_REASON_")
 	}
 	ownHasEnded := last.primary.Epoch == m.highest && !holds
-	if last.primary.Instance != "" && m.over == "" && !ownHasEnded {
+	if last.primary.Instance != "" && m.over == "" && !m.superseded && !ownHasEnded {
 		last.primary.Labels = copied(last.primary.Labels)
 		status.Primary = &last.primary
 	}

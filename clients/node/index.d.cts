@@ -16,6 +16,29 @@ export interface Lease {
    * the lease has ended, or the cluster can't sign.
    */
   signedToken(): string | undefined;
+  /** Those that came with this lease, changed by its confirmed writes and by operators. Needs no network. */
+  readonly checkpoints: Checkpoints;
+  /**
+   * Writes checkpoints for the next primary, all or none. Null or an empty value removes its name. Resolves when the
+   * cluster has committed them, also while the work stops. Otherwise it rejects with a CheckpointError, at the end of
+   * the lease at the latest. Writes are applied in order, and before the release.
+   */
+  writeCheckpoints(values: Readonly<Record<string, string | null>>): Promise<void>;
+}
+
+/** Named values that a primary hands to the next one. */
+export interface Checkpoints {
+  readonly values: Readonly<Record<string, string | undefined>>;
+  /** The cluster was restored from a backup since the last write. */
+  readonly mayBeOld: boolean;
+}
+
+/** A write of checkpoints wasn't confirmed. The lease isn't affected. */
+export class CheckpointError extends Error {
+  /** With OUTCOME_UNKNOWN, the next primary may still receive the write. Otherwise it has changed nothing. */
+  readonly reason:
+    | 'NOT_PRIMARY' | 'INVALID' | 'TOO_LARGE' | 'CLUSTER_FULL' | 'UPGRADE_NOT_FINALIZED' | 'NODE_TOO_OLD' | 'REJECTED'
+    | 'OUTCOME_UNKNOWN';
 }
 
 /** Primary of a pool as the last response showed it. It may have changed since. */
@@ -59,6 +82,10 @@ export interface MemberOptions extends Attributes {
   progressDeadlineMs?: number;
   /** Name of a resource that verifies signed fencing tokens. */
   signedTokensFor?: string;
+  /** Lease that the application wants for its pool, from 1 s to 3 h. An operator's settings win. */
+  leaseTtlMs?: number;
+  /** Each pool prefers another instance, so that primaries spread. A higher priority, from -999 to 999, still wins. */
+  spread?: boolean;
   /** For development: there is no cluster, and every instance is primary. */
   standalone?: boolean;
   /** Paths of PEM files, and of a file with an access token. They are read again for every request. */

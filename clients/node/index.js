@@ -1,1 +1,1 @@
-export { Member, RejectedError, SupersededError } from './index.cjs';
+export { CheckpointError, Member, RejectedError, SupersededError } from './index.cjs';

@@ -1,6 +1,8 @@
 // Limits of the fields of a check-in. A value outside of them could never be accepted.
 'use strict';
 
+const { createHash } = require('node:crypto');
+
 const MAX_TEXT = 256;
 
 /**
@@ -50,6 +52,19 @@ function checkedAttributes({ address, priority, labels }) {
 }
 
 /**
+ * Returns a priority by which each pool prefers another instance. A higher given one still wins.
+ *
+ * @param {string} pool
+ * @param {string} instance
+ * @param {number} priority
+ * @returns {number}
+ */
+function spreadPriority(pool, instance, priority) {
+  check(Math.abs(priority) < 1000, 'priority', 'from -999 to 999 with spread', priority);
+  return priority * 1000 - (createHash('sha256').update(`${pool} ${instance}`).digest().readUInt32BE() % 1000);
+}
+
+/**
  * Returns a reason that a node accepts. It often is the text of an error, so it is never refused.
  *
  * @param {unknown} reason
@@ -77,4 +92,4 @@ function check(allowed, field, rule, value) {
   if (!allowed) throw new TypeError(`${field} must be ${rule}, was '${String(value).slice(0, 300)}'`);
 }
 
-module.exports = { check, checkedAttributes, checkName, checkResource, shortened };
+module.exports = { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority };

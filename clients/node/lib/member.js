@@ -4,14 +4,15 @@
 const { randomBytes } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { isDeepStrictEqual } = require('node:util');
+const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
 const { Connection, send } = require('./http.js');
-const { check, checkedAttributes, checkName, checkResource, shortened } = require('./limits.js');
+const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority } = require('./limits.js');
 const { flush, standardError } = require('./log.js');
 const { standaloneNode } = require('./standalone.js');
 const { MembershipStateMachine } = require('./state-machine.js');
 
-/** @import { Attributes, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
+/** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
 /**
  * @typedef {object} Grant
  * @property {number} epoch
@@ -19,6 +20,7 @@ const { MembershipStateMachine } = require('./state-machine.js');
  * @property {number} stalls
  * @property {boolean} stopped
  * @property {string} signedToken
+ * @property {Checkpoints} checkpoints
  * @property {(now: number) => boolean} mustStop
  * @property {(now: number) => void} progress
  */
@@ -48,7 +50,7 @@ class Member {
   #failure = ''; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
-  #name; #nodes; #machine; #files; #logger; #standalone;
+  #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority;
 
   /**
    * @param {string} pool
@@ -57,7 +59,7 @@ class Member {
    */
   constructor(pool, instance, options = {}) {
     const { nodes = [], ca, certificate, key, tokenFile, logger = standardError } = options;
-    const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false } = options;
+    const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false, leaseTtlMs, spread = false } = options;
     this.#name = `${pool}/${instance}`;
     const urls = [nodes].flat().join(' ') || process.env.COORDINATOR_URLS || 'localhost:7402';
     this.#nodes = nodeUrls(urls, ca || certificate || key ? 'https' : 'http');
@@ -66,7 +68,13 @@ class Member {
     }
     checkName('pool', String(pool), 253);
     checkName('instance', String(instance), 128);
-    const attributes = checkedAttributes(options);
+    check(typeof spread === 'boolean', 'spread', 'a boolean', spread);
+    this.#sentPriority = (/** @type {number} */ priority) => (spread ? spreadPriority(pool, instance, priority) : priority);
+    const attributes = this.#checkedAttributes(spread ? { ...options, priority: options.priority ?? 0 } : options);
+    if (leaseTtlMs !== undefined) {
+      check(leaseTtlMs >= 1_000 && leaseTtlMs <= 10_800_000, 'leaseTtlMs', 'from 1000 to 10800000', leaseTtlMs);
+      attributes.leaseTtlMs = String(Math.round(leaseTtlMs));
+    }
     if (signedTokensFor !== undefined) {
       checkResource(signedTokensFor);
       attributes.fencingAudience = signedTokensFor;
@@ -182,8 +190,18 @@ class Member {
 
   /** @param {Attributes} attributes */
   update(attributes) {
-    this.#machine.update(this.#clock(), checkedAttributes(attributes));
+    this.#machine.update(this.#clock(), this.#checkedAttributes(attributes));
     this.#wake();
+  }
+
+  /**
+   * @param {Attributes} attributes
+   * @returns {Record<string, unknown>}
+   */
+  #checkedAttributes(attributes) {
+    const fields = checkedAttributes(attributes);
+    if ('priority' in fields) fields.priority = this.#sentPriority(Number(fields.priority));
+    return fields;
   }
 
   /** @returns {Grant | null} */
@@ -204,24 +222,32 @@ class Member {
       mustStop,
       progress: () => grant.progress(this.#clock()),
       signedToken: () => (!grant.stopped && this.#clock() < grant.end && grant.signedToken) || undefined,
+      get checkpoints() {
+        return grant.checkpoints;
+      },
+      writeCheckpoints: (values) => new Promise((resolve, reject) => {
+        this.#machine.write(this.#clock(), newWrite(grant.epoch, values, (error) => (error ? reject(error) : resolve())));
+        this.#wake();
+      }),
     };
   }
 
   /**
-   * Aborts the signal when the work must stop, and applies the deadlines until it has.
+   * Aborts the signal when the work must stop, and applies the deadlines until it has and its writes have ended.
    *
    * @param {Grant} grant
    * @param {AbortController} stop
    */
   async #guard(grant, stop) {
-    while (!grant.stopped) {
+    const lasts = () => !grant.stopped || grant === this.#grant;
+    while (lasts()) {
       const now = this.#clock();
       if (grant.mustStop(now)) stop.abort();
       this.#machine.expire(now);
       if (this.#call && !this.#machine.inFlight) this.#wake();
       this.#notify();
       const deadlines = [grant.end, grant.stalls].filter((deadline) => deadline > now);
-      if (!grant.stopped) await this.#pause(Math.min(...deadlines) - now);
+      if (lasts()) await this.#pause(Math.min(...deadlines) - now);
     }
     stop.abort();
   }

@@ -4,6 +4,7 @@
 
 'use strict';
 
+const { CheckpointQueue, tooLate } = require('./checkpoints.js');
 const { shortened } = require('./limits.js');
 
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
@@ -20,6 +21,8 @@ const QUICK_WORK = 1_000, STEADY_WORK = 60_000;
 const MIN_RETURN = 120_000, MAX_RETURN = 600_000; // until the first node is tried again
 const RETURN_TIMEOUT = 2_000;
 const MAX_REST = 15_000;
+const OLD_NODES = 60_000; // how long no lease is stated after a node has rejected that field
+const MAX_NOTICES = 100;
 
 /** A connection that had served earlier requests was closed without a response, as proxies do. */
 class ConnectionClosedError extends Error {}
@@ -29,6 +32,9 @@ class Grant {
   stop = false; // the work was asked to stop
   stopped = false;
   signedToken = '';
+  checkpoints = checkpointsOf({});
+  writes = new CheckpointQueue();
+  releases = false; // the work has ended without having been asked to
   #progressDeadline;
 
   constructor(epoch, begin, end, progressDeadline) {
@@ -54,7 +60,7 @@ class Grant {
  * Call nextRequest() when `due`, and report what became of each request. Report the end of the work with stopped().
  */
 class MembershipStateMachine {
-  grant = null; // kept until its work has stopped
+  grant = null; // kept until its work has stopped and its writes have ended
   inFlight = null; // replaced when a later report voids its response
   due = 0;
   over = ''; // 'left', 'superseded' or 'rejected'
@@ -67,6 +73,9 @@ class MembershipStateMachine {
   #highest = 0; // highest epoch that has been held
   #failures = 0;
   #leaving = false;
+  #superseded = false;
+  #statesLeaseAt = 0;
+  #notices = new Set(); // that were logged
   #givesUp = Infinity; // when leaving
   #role = ''; // last logged role
   #logged = new Set(); // failures logged since the last response
@@ -107,23 +116,26 @@ class MembershipStateMachine {
     const body = { ...this.#identity, seq: String(this.#seq) };
     const leaves = this.#leaving && !grant;
     let verb = leaves ? ':leave' : ':checkIn', timeout = leaves ? 2_000 : MAX_TIMEOUT, wait = 0;
-    const returns = this.#returning && !this.#prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
+    const prompt = this.#prompt || grant?.writes.length;
+    const returns = this.#returning && !prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
     if (returns) timeout = Math.min(RETURN_TIMEOUT, Math.floor(this.#interval / 4));
     if (leaves) {
       this.#givesUp = Math.min(this.#givesUp, now + LEAVE_PATIENCE);
     } else {
       Object.assign(body, this.#attributes);
+      if (now < this.#statesLeaseAt) delete body.leaseTtlMs;
       if (this.#reason !== null) Object.assign(body, { electable: false, unelectableReason: this.#reason });
       if (this.#nonce !== null) body.nonce = this.#nonce;
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
+        grant.writes.attachTo(body);
         timeout = Math.min(timeout, (grant.end - now) / 2); // leaves time to try another node
       } else if (this.#released) {
         Object.assign(body, { holdingEpoch: String(this.#released), release: true });
       } else if (this.#known) {
         body.holdingEpoch = '0';
       }
-      if (body.holdingEpoch && !this.#prompt && !returns && !grant?.stop) {
+      if (body.holdingEpoch && !prompt && !returns && !grant?.stop) {
         // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
         wait = Math.floor(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
         if (wait >= MIN_WAIT) verb += `?wait=${wait}ms`;
@@ -140,8 +152,14 @@ class MembershipStateMachine {
   answered(now, request, status, retryAfter, text) {
     if (request !== this.inFlight) return;
     if (request.leaves && !TRANSIENT.includes(status)) { // also if it is rejected
-      this.over = 'left';
-      this.inFlight = null;
+      this.#left();
+    } else if (status === 400 && request.body.leaseTtlMs && text.includes('leaseTtlMs: unknown field')) {
+      this.#statesLeaseAt = now + OLD_NODES;
+      this.#notice("the node runs a release that doesn't know it");
+      this.#repeat(now);
+    } else if (request.body.checkpointWrite && status !== 200 && !TRANSIENT.includes(status)) {
+      this.grant?.writes.rejected(`${status}: ${message(text)}`);
+      this.#repeat(now);
     } else if (status === 400 && !this.#response && text.includes('"INVALID_FIELD"')) {
       this.over = 'rejected';
       this.inFlight = null;
@@ -189,11 +207,22 @@ class MembershipStateMachine {
     if (began) this.#workEnded(now, grant.epoch, now - grant.begin, asked, failure);
     if (grant === this.grant) {
       if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
-      this.#released = asked ? 0 : grant.epoch;
-      this.grant = null;
-      this.#known = true;
-      this.#sendNow(now);
+      grant.releases = !asked;
+      grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
+      this.expire(now);
     }
+  }
+
+  /** Sends a write of checkpoints after the earlier ones, if its epoch is held. */
+  write(now, write) {
+    this.expire(now);
+    const grant = this.grant;
+    if (grant?.epoch !== write.epoch || grant.stopped || now >= grant.end) {
+      write.end(tooLate(write, false));
+      return;
+    }
+    grant.writes.add(write);
+    if (grant.writes.length === 1) this.#reportSoon(now);
   }
 
   /** Changes these attributes. */
@@ -216,10 +245,11 @@ class MembershipStateMachine {
   status(now) {
     const response = this.#response, holds = this.grant && now < this.grant.end;
     let role = response ? 'STANDBY' : 'UNKNOWN', primary = response?.primary ?? null;
-    if (this.over) role = this.over === 'superseded' ? 'SUPERSEDED' : 'CLOSED';
+    const ended = this.over || this.#superseded;
+    if (ended) role = this.#superseded ? 'SUPERSEDED' : 'CLOSED';
     else if (holds) role = this.grant.mustStop(now) ? 'DRAINING' : 'PRIMARY';
     else if (response?.role === 'ROLE_UNELECTABLE') role = 'UNELECTABLE';
-    if (this.over || (primary?.epoch === this.#highest && !holds)) primary = null; // its own lease, which has ended
+    if (ended || (primary?.epoch === this.#highest && !holds)) primary = null; // its own lease, which has ended
     return {
       role,
       reason: response?.role === `ROLE_${role}` ? response.reason.replace('ROLE_REASON_', '') : '',
@@ -237,6 +267,17 @@ class MembershipStateMachine {
     this.#leaving = true;
     if (this.grant) this.grant.stop = true;
     else this.#sendNow(now);
+  }
+
+  #left() {
+    this.over = this.#superseded ? 'superseded' : 'left';
+    this.inFlight = null;
+  }
+
+  #notice(text) {
+    if (!text || this.#notices.has(text) || this.#notices.size >= MAX_NOTICES) return;
+    this.#notices.add(text);
+    this.#logger.warn(`${this.#name}: the stated lease is not used: ${text}`);
   }
 
   #sendNow(now) {
@@ -271,7 +312,14 @@ class MembershipStateMachine {
       this.#logger.warn(`${this.#name}: the lease has ended`);
       grant.stop = true;
     }
-    if (grant && now >= grant.stalls && now < grant.end && !this.#unfit) {
+    if (grant && now >= grant.end) grant.writes.leaseEnded();
+    if (grant?.stopped && !grant.writes.length) {
+      this.#released = grant.releases ? grant.epoch : 0;
+      this.grant = null;
+      this.#known = true;
+      this.#sendNow(now);
+    }
+    if (grant && now >= grant.stalls && now < grant.end && !this.#unfit && !grant.stopped) {
       grant.stop = true;
       this.#unfit = `the work has made no progress for ${this.#progressDeadline / 1000} s`;
       this.#reportSoon(now);
@@ -322,6 +370,7 @@ class MembershipStateMachine {
 
   #end(now) {
     if (this.grant) Object.assign(this.grant, { stop: true, end: Math.min(this.grant.end, now) });
+    this.grant?.writes.leaseEnded();
   }
 
   #apply(now, request, response) {
@@ -343,10 +392,13 @@ class MembershipStateMachine {
     const challenged = response.reason === 'ROLE_REASON_PROVE_INCARNATION';
     this.#nonce = challenged ? response.nonce : null;
     this.#challenges = challenged ? this.#challenges + 1 : 0;
+    this.#notice(response.notice);
+    this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage);
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
         this.#end(now);
-        this.over = 'superseded';
+        this.#superseded = true;
+        this.leave(now); // so that the next run needn't wait for the end of this run's lease
         break;
       case 'ROLE_PRIMARY':
       case 'ROLE_DRAINING':
@@ -369,6 +421,8 @@ class MembershipStateMachine {
     this.#planReturn(now, request);
     if (this.#prompt || this.#returning) this.due = Math.min(this.due, now + MIN_PAUSE); // prompt: the report has changed
     this.#prompt ||= news && request.wait > 0; // changes of the primary come in groups
+    if (this.grant?.writes.length) this.due = now;
+    this.expire(now); // the release may have waited for this response
   }
 
   /** Tries the first node again after some minutes, so that a restarted node gets its share of the clients back. */
@@ -382,10 +436,10 @@ class MembershipStateMachine {
     }
   }
 
-  #applyPrimary(now, request, { role, epoch, valid, signedToken }) {
+  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints }) {
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
-      if (now < grant.end) grant.end = Math.max(grant.end, end);
+      if (now < grant.end && !grant.stopped) grant.end = Math.max(grant.end, end);
       grant.stop ||= draining;
     } else if (epoch <= this.#highest || draining || this.#leaving || this.#reason !== null) {
       // It has ended here, or ends before it begins.
@@ -402,6 +456,7 @@ class MembershipStateMachine {
     }
     if (this.grant?.epoch === epoch) {
       this.grant.signedToken = signedToken || this.grant.signedToken;
+      this.grant.checkpoints = checkpoints ?? this.grant.checkpoints;
       this.#renewBy = this.due;
       const wait = Math.min(this.#maxWait, this.#interval / 2);
       // The next renewal is a long poll that ends when the interval does.
@@ -424,7 +479,7 @@ class MembershipStateMachine {
     if (leaves) {
       // If no node can serve, they may be electing a leader.
       this.due = this.#failures < this.#nodes.length ? now : now + 250 + Math.random() * 250;
-      if (now >= this.#givesUp) this.over = 'left'; // a lease that the cluster still knows ends at its deadline
+      if (now >= this.#givesUp) this.#left(); // a lease that the cluster still knows ends at its deadline
       return;
     }
     this.failure = `no check-in at ${node}: ${why}`;
@@ -462,7 +517,15 @@ function parse(text) {
     primary: instance ? { instance, epoch: Number(held), address, labels } : null,
     nextInLine: body.nextInLine ?? [],
     paused: Boolean(body.paused),
+    checkpoints: body.checkpoints && checkpointsOf(body.checkpoints),
+    writeOutcome: String(body.checkpointWrite?.outcome ?? '').replace('CHECKPOINT_OUTCOME_', ''),
+    writeMessage: String(body.checkpointWrite?.message ?? ''),
+    notice: String(body.leaseTtlNotice ?? ''),
   };
+}
+
+function checkpointsOf({ values, mayBeOld }) {
+  return Object.freeze({ values: Object.freeze({ ...values }), mayBeOld: Boolean(mayBeOld) });
 }
 
 function message(text) {

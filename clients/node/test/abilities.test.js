@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Member, RejectedError, SupersededError } from 'coordinator-client';
+import { CheckpointError, Member, RejectedError, SupersededError } from 'coordinator-client';
 import { leaseClock } from '../lib/clock.js';
 
 /** @import { Lease, MemberOptions, Primary } from 'coordinator-client' */
@@ -47,7 +47,35 @@ function start(t, pool, instance, options, work = idle) {
 }
 
 test('require and import give the same classes', () => {
-  assert.deepEqual(createRequire(import.meta.url)('coordinator-client'), { Member, RejectedError, SupersededError });
+  const classes = { CheckpointError, Member, RejectedError, SupersededError };
+  assert.deepEqual(createRequire(import.meta.url)('coordinator-client'), classes);
+});
+
+test('a standalone instance hands its checkpoints to its next epoch', async () => {
+  const member = new Member('billing', 'a', { standalone: true, logger: { info() {}, warn() {} } });
+  /** @type {Lease | undefined} */
+  let first;
+  for await (const lease of member) {
+    if (first) {
+      assert.deepEqual(lease.checkpoints, { values: { offset: '2' }, mayBeOld: false });
+      await assert.rejects(first.writeCheckpoints({ offset: 'late' }), { reason: 'NOT_PRIMARY' });
+      member.leave();
+      await lease.writeCheckpoints({ offset: '3' });
+      continue;
+    }
+    first = lease;
+    await lease.writeCheckpoints({ offset: '1', big: 'é'.repeat(2000) });
+    await assert.rejects(lease.writeCheckpoints({ more: 'x'.repeat(100) }), { reason: 'TOO_LARGE', message: /4096.*4114/ });
+    for (const values of [{ 'a b': '1' }, { a: 1 }, { a: undefined }, { a: '\ud800' }, new Map([['a', '1']])]) {
+      await assert.rejects(lease.writeCheckpoints(/** @type {never} */ (values)), { name: 'CheckpointError', reason: 'INVALID' });
+    }
+    void lease.writeCheckpoints({ offset: '2', big: null }); // goes out before the release
+  }
+});
+
+test('an invalid lease or spread fails at once', () => {
+  assert.throws(() => new Member('billing', 'a', { leaseTtlMs: 20 }), /leaseTtlMs must be from 1000 to 10800000, was '20'/);
+  assert.throws(() => new Member('billing', 'a', { spread: true }).update({ priority: 1000 }), /-999 to 999/);
 });
 
 test('a standalone instance is primary whenever it is electable', async (t) => {

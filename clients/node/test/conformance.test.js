@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { newWrite } from '../lib/checkpoints.js';
 import { leaseClock } from '../lib/clock.js';
+import { spreadPriority } from '../lib/limits.js';
 import { ConnectionClosedError, MembershipStateMachine } from '../lib/state-machine.js';
 
 const table = JSON.parse(readFileSync(new URL('../../conformance/cases.json', import.meta.url)));
 const nodes = ['http://n1', 'http://n2', 'http://n3'];
-const silent = { info() {}, warn() {} };
 
 /** One case: the client with scripted nodes and clocks. Times are in milliseconds. */
 class Run {
@@ -17,9 +18,13 @@ class Run {
   sent = [];
   expected = 0; // number of requests that the case has named
   grants = new Set();
+  written = [];
+  warnings = [];
 
-  constructor(progressDeadline) {
-    this.machine = new MembershipStateMachine('billing', 'billing-1', nodes, 5n, {}, silent, progressDeadline);
+  constructor(progressDeadline, leaseTtl) {
+    const attributes = leaseTtl ? { leaseTtlMs: String(leaseTtl * 1000) } : {};
+    const logger = { info() {}, warn: (line) => this.warnings.push(line) };
+    this.machine = new MembershipStateMachine('billing', 'billing-1', nodes, 5n, attributes, logger, progressDeadline);
     this.poll();
   }
 
@@ -107,10 +112,22 @@ class Run {
       this.machine.update(this.clock(), step.update);
     } else if (step.progress) {
       this.machine.grant.progress(this.clock());
+    } else if (step.write) {
+      const place = this.written.push('PENDING') - 1, [{ epoch }] = this.grants;
+      this.machine.write(this.clock(), newWrite(epoch, step.write, (error) => {
+        this.written[place] = error?.reason ?? 'CONFIRMED';
+      }));
+      this.poll();
+    } else if (step.written) {
+      assert.deepEqual(this.written, step.written);
+    } else if (step.notices) {
+      assert.equal(this.warnings.filter((line) => line.includes('stated lease')).length, step.notices);
     } else if (step.shows) {
       const { role, reason, failure, primary } = this.machine.status(this.clock());
       const signedToken = this.machine.grant?.signedToken;
       const shown = { role, reason, fails: failure !== null, primary: primary?.address ?? null, signedToken };
+      const { values: checkpoints, mayBeOld } = this.machine.grant?.checkpoints ?? {};
+      Object.assign(shown, { checkpoints, mayBeOld });
       assert.deepEqual(shown, { ...shown, ...step.shows });
     } else if (step.pass) {
       this.advance(step.pass * 1000);
@@ -130,9 +147,13 @@ class Run {
   }
 }
 
-for (const { name, steps, progressDeadline = Infinity } of table.cases) {
+test('spread', () => {
+  for (const { pool, instance, priority, sent } of table.spread) assert.equal(spreadPriority(pool, instance, priority), sent);
+});
+
+for (const { name, steps, leaseTtl, progressDeadline = Infinity } of table.cases) {
   test(name, () => {
-    const run = new Run(progressDeadline * 1000);
+    const run = new Run(progressDeadline * 1000, leaseTtl);
     steps.forEach((step, number) => {
       try {
         run.check(step);

@@ -103,7 +103,7 @@ test('without an uptime, the wall clock counts suspensions', () => {
 test('a superseded run ends', async (t) => {
   const { requests, nodes } = await start(t, { role: 'ROLE_SUPERSEDED' });
   await assert.rejects(new Member('billing', 'a', { nodes, logger }).run(async () => {}), SupersededError);
-  assert.equal(requests.length, 1);
+  assert.equal(requests.length, 2); // the check-in and the leave
 });
 
 test('the signal is aborted before the log is written, which may block', async (t) => {

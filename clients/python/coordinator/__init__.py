@@ -1,5 +1,6 @@
 """Client of Coordinator, which keeps exactly one primary among the instances of an application."""
+from ._checkpoints import CheckpointError, Checkpoints
 from ._member import Lease, Member, Rejected, Superseded
 from ._status import Primary, Status
 
-__all__ = ["Lease", "Member", "Primary", "Rejected", "Status", "Superseded"]
+__all__ = ["CheckpointError", "Checkpoints", "Lease", "Member", "Primary", "Rejected", "Status", "Superseded"]

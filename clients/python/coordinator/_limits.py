@@ -1,4 +1,5 @@
 """Limits of the fields of a check-in. A value outside of them could never be accepted."""
+import hashlib
 import re
 from typing import Any, Dict, Mapping, Optional
 
@@ -37,6 +38,19 @@ def checked_attributes(
             _check_text("label " + key, value)
         fields["labels"] = dict(labels)
     return fields
+
+
+def checked_lease_ttl(seconds: float) -> str:
+    """Returns the field of a check-in."""
+    _check(isinstance(seconds, (int, float)) and 1 <= seconds <= 10800, "lease_ttl", "from 1 to 10800 seconds", seconds)
+    return str(round(seconds * 1000))
+
+
+def spread_priority(pool: str, instance: str, priority: int) -> int:
+    """Returns a priority by which each pool prefers another instance. A higher given one still wins."""
+    _check(abs(priority) < 1000, "priority", "from -999 to 999 with spread", priority)
+    digest = hashlib.sha256(f"{pool} {instance}".encode()).digest()
+    return priority * 1000 - int.from_bytes(digest[:4], "big") % 1000
 
 
 def shortened(reason: str) -> str:

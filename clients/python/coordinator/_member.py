@@ -8,9 +8,10 @@ from typing import Any, Awaitable, Callable, Dict, Iterator, List, Mapping, Opti
 from urllib.parse import urlsplit
 
 from ._changes import Changes
+from ._checkpoints import Checkpoints, Write, not_primary
 from ._clock import LeaseClock
 from ._http import Transport
-from ._limits import check_name, check_resource, checked_attributes, shortened
+from ._limits import check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority
 from ._log import LOG, Log
 from ._standalone import StandaloneNode
 from ._state_machine import Grant, MembershipStateMachine
@@ -18,6 +19,7 @@ from ._status import Primary, Status
 
 _CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machine is suspended
 _POLL = 0.1  # seconds between two looks at the lease in asyncio
+_WRITE_POLL = 0.005  # seconds between two looks at a write of checkpoints in asyncio
 _CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 
@@ -62,6 +64,25 @@ class Lease:
         self._grant.progress(self._member._clock())
 
     @property
+    def checkpoints(self) -> Checkpoints:
+        """Those that came with this lease, changed by its confirmed writes and by operators. Needs no network."""
+        return self._grant.checkpoints
+
+    def write_checkpoints(self, values: Mapping[str, Optional[str]]) -> None:
+        """Writes checkpoints for the next primary, all or none. None or an empty value removes its name.
+
+        Returns when the cluster has committed them, also while the work stops. Otherwise it raises CheckpointError, at the
+        end of the lease at the latest.
+        """
+        member = self._member
+        write = member._write(self.epoch, values)
+        while True:
+            seen = member._changes.count
+            if member._is_written(write):
+                return
+            member._changes.wait(seen, min(_CHECK, max(_WRITE_POLL, self._grant.end - member._clock())))
+
+    @property
     def signed_token(self) -> Optional[str]:
         """The latest signed fencing token for the member's `signed_tokens_for`. Read it for every write.
 
@@ -90,6 +111,9 @@ class Member:
     Work that doesn't call progress() for `progress_deadline` seconds must stop, and the instance is unelectable until it
     has. `signed_tokens_for` names a resource that verifies signed tokens. With `standalone`, for development, there is
     no cluster and every instance is primary.
+
+    `lease_ttl` states the lease of the pool, in seconds; an operator's settings win. With `spread`, each pool prefers
+    another instance; a higher `priority`, from -999 to 999, still wins.
     """
 
     def __init__(
@@ -107,7 +131,9 @@ class Member:
         labels: Optional[Mapping[str, str]] = None,
         signed_tokens_for: Optional[str] = None,
         progress_deadline: Optional[float] = None,
-        standalone: bool = False
+        standalone: bool = False,
+        lease_ttl: Optional[float] = None,
+        spread: bool = False
     ):
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
         urls = nodes if isinstance(nodes, str) else " ".join(nodes or ())
@@ -117,7 +143,12 @@ class Member:
             raise ValueError("a member needs a pool, an instance and the URL of a node")
         check_name("pool", pool, 253)
         check_name("instance", instance, 128)
-        self._attributes: Dict[str, Any] = checked_attributes(address, priority, labels)
+        if not isinstance(spread, bool):
+            raise ValueError("spread must be True or False, was %r" % (spread,))
+        self._spread = spread
+        self._attributes = self._checked_attributes(address, priority or 0, labels)
+        if lease_ttl is not None:
+            self._attributes["leaseTtlMs"] = checked_lease_ttl(lease_ttl)
         if signed_tokens_for is not None:
             check_resource(signed_tokens_for)
             self._attributes["fencingAudience"] = signed_tokens_for
@@ -136,7 +167,7 @@ class Member:
         self._process = 0  # that entered the `with` block
         self._worker: Optional[threading.Thread] = None  # that runs the body of the loop
         self._task: "Optional[asyncio.Future[Any]]" = None  # the work of run()
-        self._working_epoch = 0  # whose work has begun last
+        self._working: Optional[Grant] = None  # whose work has begun last
         self._listeners: List[Callable[[Optional[Primary]], Any]] = []
         self._ended = False  # whether the check-ins have ended
 
@@ -238,7 +269,7 @@ class Member:
         self, *, address: Optional[str] = None, priority: Optional[int] = None, labels: Optional[Mapping[str, str]] = None
     ) -> None:
         """Changes what is given. `labels` replace all earlier ones."""
-        attributes = checked_attributes(address, priority, labels)
+        attributes = self._checked_attributes(address, priority, labels)
         if self._process in (0, os.getpid()):
             with self._lock:
                 self._attributes.update(attributes)
@@ -256,7 +287,44 @@ class Member:
     def signed_token(self) -> Optional[str]:
         """Lease.signed_token, for coroutines, which receive only the epoch."""
         grant = self._machine.grant if self._process else None
-        return Lease(self, grant).signed_token if grant and grant.epoch == self._working_epoch else None
+        return Lease(self, grant).signed_token if grant and grant is self._working else None
+
+    def checkpoints(self, epoch: int) -> Checkpoints:
+        """Lease.checkpoints, for coroutines. Raises CheckpointError if the work of a later epoch has begun."""
+        grant = self._working
+        if not grant or grant.epoch != epoch:
+            raise not_primary(epoch)
+        return grant.checkpoints
+
+    async def write_checkpoints(self, epoch: int, values: Mapping[str, Optional[str]]) -> None:
+        """Lease.write_checkpoints(), for coroutines. A write whose caller is cancelled still goes out before the release."""
+        write = self._write(epoch, values)
+        while not self._is_written(write):
+            await asyncio.sleep(_WRITE_POLL)
+
+    def _write(self, epoch: int, values: Mapping[str, Optional[str]]) -> Write:
+        write = Write(epoch, values)
+        if self._process != os.getpid():
+            raise not_primary(epoch)
+        with self._lock:
+            self._machine.write(self._clock(), write)
+            self._wake()
+        return write
+
+    def _is_written(self, write: Write) -> bool:
+        with self._lock:
+            self._machine.expire(self._clock())  # the thread of the check-ins may wait for a connection
+        if write.ended and write.error:
+            raise write.error
+        return write.ended
+
+    def _checked_attributes(
+        self, address: Optional[str], priority: Optional[int], labels: Optional[Mapping[str, str]]
+    ) -> Dict[str, Any]:
+        attributes = checked_attributes(address, priority, labels)
+        if self._spread and priority is not None:
+            attributes["priority"] = spread_priority(self._pool, self._instance, attributes["priority"])
+        return attributes
 
     def _set_unelectable(self, reason: Optional[str]) -> None:
         if self._process in (0, os.getpid()):
@@ -277,7 +345,7 @@ class Member:
         while True:
             seen = self._changes.count
             with self._lock:
-                grant = self._machine.grant
+                grant = self._running_grant()
                 # At the exit, a loop that has stopped may have left the work unfinished, with its threads and processes.
                 abandoned = self._task is not None and not self._task.done() and self._worker is threading.current_thread()
                 if grant and not abandoned and not self._works_elsewhere():  # its work has not begun, or has just ended
@@ -319,6 +387,11 @@ class Member:
                 except Exception:
                     LOG.exception("%s: a listener has failed", self._name)
             self._changes.wait(seen, 0 if ended else _CHECK)
+
+    def _running_grant(self) -> Optional[Grant]:
+        """Returns the grant, unless it only waits for its writes."""
+        grant = self._machine.grant
+        return grant if grant and not grant.stopped else None
 
     def _holds(self, grant: Grant) -> bool:
         return not grant.stopped and self._clock() < grant.end
@@ -391,13 +464,13 @@ class Member:
                 raise Superseded("another run has replaced this instance, or an operator has evicted it")
             if self._machine.over == "rejected":
                 raise Rejected(self._machine.failure)
-            grant = self._machine.grant
+            grant = self._running_grant()
             if grant and grant.must_stop(self._clock()):
                 self._stopped(grant)
                 return None
             if not grant:
                 return None
-            self._worker, self._working_epoch = threading.current_thread(), grant.epoch
+            self._worker, self._working = threading.current_thread(), grant
             return Lease(self, grant)
 
     def _stopped(self, grant: Grant, error: Optional[BaseException] = None, pause: float = 0.0) -> None:
@@ -407,7 +480,7 @@ class Member:
             self._worker = None
             releases = grant is self._machine.grant and not grant.must_stop(self._clock())
             failure = _describe(error) if error else None
-            self._machine.stopped(self._clock(), grant, failure, began=grant.epoch == self._working_epoch)
+            self._machine.stopped(self._clock(), grant, failure, began=grant is self._working)
             if releases and pause:
                 self._machine.due = self._clock() + pause
             self._wake()

@@ -2,6 +2,7 @@
 import json
 from typing import Any, Dict, Tuple
 
+from ._checkpoints import CheckpointError, changed
 from ._state_machine import MAX_LEASE, Request
 
 
@@ -11,6 +12,7 @@ class StandaloneNode:
     def __init__(self, instance: str) -> None:
         self._instance = instance
         self._epoch = 0
+        self._checkpoints: Dict[str, str] = {}
 
     def prepare(self, request: Request) -> None:
         """Does nothing, because no request waits."""
@@ -34,4 +36,14 @@ class StandaloneNode:
             self._epoch += not holds
             primary = {**body, "instanceId": self._instance, "epoch": self._epoch}
             response.update(epoch=self._epoch, leaseValidMs=int(MAX_LEASE * 1000), primary=primary)
+            if "checkpointWrite" in body:
+                response["checkpointWrite"] = self._write(body["checkpointWrite"]["values"])
+            response["checkpoints"] = {"values": self._checkpoints}
         return 200, "", json.dumps({**response, "role": "ROLE_" + role, "reason": "ROLE_REASON_" + reason})
+
+    def _write(self, changes: Dict[str, str]) -> Dict[str, str]:
+        try:
+            self._checkpoints = changed(self._checkpoints, changes)
+        except CheckpointError as error:
+            return {"outcome": "CHECKPOINT_OUTCOME_" + error.reason, "message": error.message}
+        return {"outcome": "CHECKPOINT_OUTCOME_CONFIRMED"}

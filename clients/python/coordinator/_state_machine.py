@@ -9,6 +9,7 @@ import re
 from typing import Any, Dict, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
 
+from ._checkpoints import CheckpointQueue, Checkpoints, Write, not_primary
 from ._limits import shortened
 from ._status import Primary, Status
 
@@ -25,6 +26,8 @@ QUICK_WORK, STEADY_WORK = 1.0, 60.0  # work that returns earlier needs a rest; w
 MAX_REST = 15.0
 MIN_RETURN, MAX_RETURN = 120.0, 600.0  # until the first node is tried again
 RETURN_TIMEOUT = 2.0
+OLD_NODES = 60.0  # how long no lease is stated after a node has rejected that field
+MAX_NOTICES = 100
 
 
 class ConnectionClosed(OSError):
@@ -41,6 +44,9 @@ class Grant:
         self.stopped = False
         self.stalls = begin + progress_deadline  # unless the work reports progress
         self.signed_token: Optional[str] = None
+        self.checkpoints = Checkpoints()
+        self.writes = CheckpointQueue()
+        self.releases = False  # the work has ended without having been asked to
         self._progress_deadline = progress_deadline
 
     def must_stop(self, now: float) -> bool:
@@ -74,6 +80,12 @@ class Response:
         self.next_check_in = min(max(following, MIN_PAUSE), 7200.0)
         self.signed_token = str(body.get("signedFencingToken") or "")
         self.next_in_line, self.paused = tuple(map(str, body.get("nextInLine") or ())), bool(body.get("paused"))
+        stored, written = body.get("checkpoints"), body.get("checkpointWrite") or {}
+        self.checkpoints = None
+        if stored is not None:
+            self.checkpoints = Checkpoints(dict(stored.get("values") or {}), bool(stored.get("mayBeOld")))
+        self.write_outcome = str(written.get("outcome", "")).replace("CHECKPOINT_OUTCOME_", "")
+        self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
         self.primary = None
         known = body.get("primary") or {}
         if known.get("instanceId"):
@@ -97,7 +109,7 @@ class MembershipStateMachine:
         progress_deadline: float = math.inf,
         **attributes: Any
     ):
-        self.grant: Optional[Grant] = None  # kept until its work has stopped
+        self.grant: Optional[Grant] = None  # kept until its work has stopped and its writes have ended
         self.in_flight: Optional[Request] = None  # replaced when a later report voids its response
         self.due = 0.0
         self.over = ""  # "left", "superseded" or "rejected"
@@ -119,6 +131,9 @@ class MembershipStateMachine:
         self._highest = 0  # highest epoch that has been held
         self._failures = 0
         self._leaving = False
+        self._superseded = False
+        self._states_lease_at = 0.0
+        self._notices: Set[str] = set()  # that were logged
         self._gives_up = math.inf  # when leaving
         self._role = ""  # last logged role
         self._logged: Set[Tuple[str, str]] = set()  # failures logged since the last response
@@ -143,7 +158,8 @@ class MembershipStateMachine:
         self._seq += 1  # for every attempt, also a retry
         body: Dict[str, Any] = dict(self._identity, seq=str(self._seq))
         verb, timeout, wait = ":checkIn", MAX_TIMEOUT, 0.0
-        node, returns = self._nodes[0], self._returning and not self._prompt and not self._leaving
+        prompt = self._prompt or bool(grant and grant.writes)
+        node, returns = self._nodes[0], self._returning and not prompt and not self._leaving
         if returns:
             node, timeout = self._first, min(RETURN_TIMEOUT, self._interval / 4)
         if self._leaving and not grant:
@@ -151,18 +167,21 @@ class MembershipStateMachine:
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
+            if now < self._states_lease_at:
+                body.pop("leaseTtlMs", None)
             if self._unelectable_reason is not None:
                 body.update(electable=False, unelectableReason=self._unelectable_reason)
             if self._nonce:
                 body["nonce"] = str(self._nonce)
             if grant:
                 body["holdingEpoch"] = str(grant.epoch)
+                grant.writes.attach_to(body)
                 timeout = min(timeout, (grant.end - now) / 2)  # leaves time to try another node
             elif self._released:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
                 body["holdingEpoch"] = "0"
-            if "holdingEpoch" in body and not self._prompt and not returns and not (grant and grant.stop):
+            if "holdingEpoch" in body and not prompt and not returns and not (grant and grant.stop):
                 # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
                 wait = min(self._max_wait, timeout * 0.8, (self._renew_by if grant else self._fit_at) - now)
                 wait = wait if wait >= MIN_WAIT else 0.0
@@ -176,7 +195,14 @@ class MembershipStateMachine:
         if request is not self.in_flight:
             return
         if request.leaves and status not in TRANSIENT:  # also if it is rejected
-            self.over, self.in_flight = "left", None
+            self._left()
+        elif status == 400 and "leaseTtlMs" in request.body and "leaseTtlMs: unknown field" in text:
+            self._states_lease_at = now + OLD_NODES
+            self._notice("the node runs a release that doesn't know it")
+            self._repeat(now)
+        elif self.grant and "checkpointWrite" in request.body and status not in (200, *TRANSIENT):
+            self.grant.writes.rejected("%d: %s" % (status, _message(text)))
+            self._repeat(now)
         elif status == 400 and not self._response and '"INVALID_FIELD"' in text:
             self.over, self.in_flight, self.failure = "rejected", None, _message(text)
             self._log.warning("%s: the cluster can never accept this instance: %s", self._name, self.failure)
@@ -221,9 +247,20 @@ class MembershipStateMachine:
         if grant is self.grant:
             if self._unfit and self._fit_at == math.inf:  # it has stalled
                 self._fit_at = now + 1
-            self._released = 0 if asked else grant.epoch
-            self.grant, self._known = None, True
-            self._send_now(now)
+            grant.releases = not asked
+            grant.end = min(grant.end, now + LEAVE_PATIENCE)  # for writes that still wait
+            self.expire(now)
+
+    def write(self, now: float, write: Write) -> None:
+        """Sends a write of checkpoints after the earlier ones, if its epoch is held."""
+        self.expire(now)
+        grant = self.grant
+        if not grant or grant.epoch != write.epoch or grant.stopped or now >= grant.end:
+            write.end(not_primary(write.epoch))
+            return
+        grant.writes.add(write)
+        if len(grant.writes) == 1:
+            self._report_soon(now)
 
     def update(self, now: float, **attributes: Any) -> None:
         """Changes these attributes."""
@@ -245,8 +282,8 @@ class MembershipStateMachine:
         response, grant = self._response, self.grant
         holds = grant is not None and now < grant.end
         role, reason = ("UNKNOWN", "") if not response else (response.role[5:], response.reason[12:])
-        if self.over:
-            role = "SUPERSEDED" if self.over == "superseded" else "CLOSED"
+        if self.over or self._superseded:
+            role = "SUPERSEDED" if self._superseded else "CLOSED"
         elif grant and holds:
             role = "DRAINING" if grant.must_stop(now) else "PRIMARY"
         elif response and role not in ("STANDBY", "UNELECTABLE"):
@@ -254,7 +291,7 @@ class MembershipStateMachine:
         if not response:
             return Status(role, failure=self.failure, unelectable_reason=self._unelectable_reason)
         primary = response.primary
-        if self.over or (primary and primary.epoch == self._highest and not holds):  # its own lease, which has ended
+        if self.over or self._superseded or (primary and primary.epoch == self._highest and not holds):  # its own lease, which has ended
             primary = None
         reason = reason if response.role == "ROLE_" + role else ""
         return Status(
@@ -270,6 +307,14 @@ class MembershipStateMachine:
             self.grant.stop = True
         else:
             self._send_now(now)
+
+    def _left(self) -> None:
+        self.over, self.in_flight = "superseded" if self._superseded else "left", None
+
+    def _notice(self, text: str) -> None:
+        if text and text not in self._notices and len(self._notices) < MAX_NOTICES:
+            self._notices.add(text)
+            self._log.warning("%s: the stated lease is not used: %s", self._name, text)
 
     def _send_now(self, now: float) -> None:
         self.in_flight = None  # its response is void from now on
@@ -295,7 +340,13 @@ class MembershipStateMachine:
         if grant and now >= grant.end and not grant.stop:
             self._log.warning("%s: the lease has ended", self._name)
             grant.stop = True
-        if grant and grant.stalls <= now < grant.end and not self._unfit:
+        if grant and now >= grant.end:
+            grant.writes.lease_ended()
+        if grant and grant.stopped and not grant.writes:
+            self._released = grant.epoch if grant.releases else 0
+            self.grant, self._known = None, True
+            self._send_now(now)
+        if grant and grant.stalls <= now < grant.end and not self._unfit and not grant.stopped:
             grant.stop = True
             self._unfit = "the work has made no progress for %g s" % self._progress_deadline
             self._report_soon(now)
@@ -343,6 +394,7 @@ class MembershipStateMachine:
     def _end(self, now: float) -> None:
         if self.grant:
             self.grant.stop, self.grant.end = True, min(self.grant.end, now)
+            self.grant.writes.lease_ended()
 
     def _apply(self, now: float, request: Request, response: Response) -> None:
         self.expire(now)
@@ -362,9 +414,15 @@ class MembershipStateMachine:
         challenged = response.reason == "ROLE_REASON_PROVE_INCARNATION"
         self._nonce = response.nonce if challenged else 0
         self._challenges = self._challenges + 1 if challenged else 0
+        self._notice(response.notice)
+        if self.grant:
+            if response.checkpoints and response.epoch == self.grant.epoch:  # before a writer continues
+                self.grant.checkpoints = response.checkpoints
+            self.grant.writes.answered(response.epoch, response.write_outcome, response.write_message)
         if response.role == "ROLE_SUPERSEDED":
             self._end(now)
-            self.over = "superseded"
+            self._superseded = True
+            self.leave(now)  # so that the next run needn't wait for the end of this run's lease
         elif response.role in ("ROLE_PRIMARY", "ROLE_DRAINING"):
             self._apply_primary(now, request, response)
         elif response.role in ("ROLE_STANDBY", "ROLE_UNELECTABLE"):
@@ -381,6 +439,9 @@ class MembershipStateMachine:
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
             self.due = min(self.due, now + MIN_PAUSE)
         self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
+        if self.grant and self.grant.writes:
+            self.due = now
+        self.expire(now)  # the release may have waited for this response
 
     def _plan_return(self, now: float, request: Request) -> None:
         """Tries the first node again after some minutes, so that a restarted node gets its share of the clients back."""
@@ -395,7 +456,7 @@ class MembershipStateMachine:
         draining, end = response.role == "ROLE_DRAINING", request.sent + response.valid
         grant = self.grant
         if grant and grant.epoch == response.epoch:
-            if now < grant.end:
+            if now < grant.end and not grant.stopped:
                 grant.end = max(grant.end, end)
             grant.stop = grant.stop or draining
         elif response.epoch <= self._highest or draining or self._leaving or self._unelectable_reason is not None:
@@ -409,6 +470,7 @@ class MembershipStateMachine:
             self._end(now)  # the work of an older grant may still be stopping
             self._highest = response.epoch
             self.grant = Grant(response.epoch, now, end, self._progress_deadline)
+            self.grant.checkpoints = response.checkpoints or Checkpoints()
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late
         grant = self.grant
@@ -434,7 +496,7 @@ class MembershipStateMachine:
             # If no node can serve, they may be electing a leader.
             self.due = now if self._failures < len(self._nodes) else now + random.uniform(0.25, 0.5)
             if now >= self._gives_up:
-                self.over = "left"  # a lease that the cluster still knows ends at its deadline
+                self._left()  # a lease that the cluster still knows ends at its deadline
             return
         self.failure = "no check-in at %s: %s" % (node, why)
         if (node, kind) not in self._logged:

@@ -1,10 +1,12 @@
 """The cases of clients/conformance, which every client of Coordinator must pass."""
 import json
-import logging
 import unittest
 from pathlib import Path
+from unittest import mock
 
+from coordinator._checkpoints import Write
 from coordinator._clock import LeaseClock
+from coordinator._limits import spread_priority
 from coordinator._state_machine import ConnectionClosed, MembershipStateMachine
 
 TABLE = json.loads((Path(__file__).resolve().parents[2] / "conformance" / "cases.json").read_text("utf-8"))
@@ -14,11 +16,13 @@ NODES = ["http://n1", "http://n2", "http://n3"]
 class Run:
     """One case: the client with scripted nodes and clocks."""
 
-    def __init__(self, progress_deadline):
+    def __init__(self, progress_deadline, lease_ttl):
         self.monotonic, self.uptime = 1000.0, 5000.0
         self.clock = LeaseClock(lambda: self.monotonic, lambda: self.uptime)
+        self.log = mock.Mock()
+        self.writes = []
         self.machine = MembershipStateMachine(
-            "billing", "billing-1", NODES, 5, logging.getLogger("coordinator"), progress_deadline
+            "billing", "billing-1", NODES, 5, self.log, progress_deadline, leaseTtlMs=lease_ttl and str(lease_ttl * 1000)
         )
         self.sent = []
         self.expected = 0  # number of requests that the case has named
@@ -113,11 +117,22 @@ class Run:
             self.machine.update(self.clock(), **step["update"])
         elif "progress" in step:
             self.machine.grant.progress(self.clock())
+        elif "write" in step:
+            self.writes.append(Write(self.grants[0].epoch, step["write"]))
+            self.machine.write(self.clock(), self.writes[-1])
+            self.poll()
+        elif "written" in step:
+            results = [each.error.reason if each.error else "CONFIRMED" if each.ended else "PENDING" for each in self.writes]
+            assert results == step["written"], results
+        elif "notices" in step:
+            assert sum("stated lease" in call[0][0] for call in self.log.warning.call_args_list) == step["notices"]
         elif "shows" in step:
             status = self.machine.status(self.clock())
             shown = {"role": status.role, "reason": status.reason, "fails": status.failure is not None}
             shown["primary"] = status.primary and status.primary.address
             shown["signedToken"] = self.machine.grant and self.machine.grant.signed_token
+            if self.machine.grant:
+                shown.update(checkpoints=self.grants[-1].checkpoints.values, mayBeOld=self.grants[-1].checkpoints.may_be_old)
             assert {name: shown[name] for name in step["shows"]} == step["shows"], shown
         elif "pass" in step:
             self.advance(step["pass"])
@@ -139,7 +154,7 @@ class Run:
 
 def _test(case):
     def test(self):
-        run = Run(case.get("progressDeadline", float("inf")))
+        run = Run(case.get("progressDeadline", float("inf")), case.get("leaseTtl"))
         for number, step in enumerate(case["steps"], 1):
             try:
                 run.check(step)
@@ -153,9 +168,9 @@ def _test(case):
 class ConformanceTest(unittest.TestCase):
     """One test for each case."""
 
-    def setUp(self):
-        logging.disable(logging.CRITICAL)
-        self.addCleanup(logging.disable, logging.NOTSET)
+    def test_spread(self):
+        for row in TABLE["spread"]:
+            self.assertEqual(spread_priority(row["pool"], row["instance"], row["priority"]), row["sent"])
 
 
 for index, each in enumerate(TABLE["cases"], 1):

@@ -209,7 +209,7 @@ class MemberTest(unittest.TestCase):
         node = self.node(role="ROLE_SUPERSEDED")
         with self.assertRaises(Superseded), Member("billing", "a", [node.url]) as member:
             next(iter(member))
-        self.assertEqual(len(node.requests), 1)
+        self.assertEqual([path.rpartition(":")[2] for path, _ in node.requests], ["checkIn", "leave"])
 
     def test_coroutine_is_cancelled_when_it_must_stop(self):
         done = []

@@ -65,6 +65,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
+    private volatile String leaseTtlNotice = "";
     /** Kinds of rejections that were logged since the last response. */
     private final Set<String> loggedRejections = new HashSet<>();
 
@@ -136,6 +137,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
         }
         String notice = response.getLeaseTtlNotice();
+        leaseTtlNotice = notice;
         if (!notice.isEmpty() && loggedNotices.size() < MAX_NOTICES && loggedNotices.add(notice)) {
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceRun, notice);
         }
@@ -299,6 +301,11 @@ final class DefaultMembership implements Membership, ResponseHandler {
         MemberStatus status = snapshot.status();
         boolean claims = status.role() == MemberRole.PRIMARY || status.role() == MemberRole.DRAINING;
         return claims && !isPrimary() ? status.withRole(MemberRole.STANDBY).withoutPrimary() : status;
+    }
+
+    @Override
+    public Optional<String> leaseTtlNotice() {
+        return Optional.of(leaseTtlNotice).filter(notice -> !notice.isEmpty());
     }
 
     @Override

@@ -140,6 +140,11 @@ public interface Membership extends AutoCloseable {
     /** Returns the state of this membership for health pages and logs. Use {@link #isPrimary()} for decisions. */
     MemberStatus status();
 
+    /** Returns why the pool doesn't use {@link Member#leaseTtl()}, by the latest response; empty if it does. */
+    default Optional<String> leaseTtlNotice() {
+        return Optional.empty();
+    }
+
     /** Returns what this instance reports about itself. */
     Member member();
 

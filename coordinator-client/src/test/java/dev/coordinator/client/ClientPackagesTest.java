@@ -57,9 +57,10 @@ final class ClientPackagesTest {
         Files.writeString(folder.resolve("package.json"), "{\"type\": \"module\"}");
 
         succeed(
-                "sh",
-                "-c",
-                "npm install --offline \"./$(npm pack --silent \"$0\")\"",
+                "npm",
+                "install",
+                "--offline",
+                "--install-links",
                 CLIENTS.resolve("node").toString());
 
         assertThat(Files.isSymbolicLink(folder.resolve("node_modules/coordinator-client")))

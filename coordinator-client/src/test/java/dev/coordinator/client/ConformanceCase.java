@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /** Case of clients/conformance, which every client must pass. */
-record ConformanceCase(String name, JsonObject response, long progressDeadlineSeconds, List<JsonObject> steps) {
+record ConformanceCase(
+        String name, JsonObject response, long progressDeadlineSeconds, long leaseTtlSeconds, List<JsonObject> steps) {
+
+    static JsonObject readTable() throws IOException {
+        return JsonParser.parseString(Files.readString(Path.of("..", "clients", "conformance", "cases.json")))
+                .getAsJsonObject();
+    }
 
     static List<ConformanceCase> readAll() throws IOException {
-        JsonObject table = JsonParser.parseString(
-                        Files.readString(Path.of("..", "clients", "conformance", "cases.json")))
-                .getAsJsonObject();
+        JsonObject table = readTable();
         JsonObject response = table.getAsJsonObject("response");
         return StreamSupport.stream(table.getAsJsonArray("cases").spliterator(), false)
                 .map(JsonElement::getAsJsonObject)
@@ -25,6 +29,7 @@ record ConformanceCase(String name, JsonObject response, long progressDeadlineSe
                         each.has("progressDeadline")
                                 ? each.get("progressDeadline").getAsLong()
                                 : 0,
+                        each.has("leaseTtl") ? each.get("leaseTtl").getAsLong() : 0,
                         StreamSupport.stream(each.getAsJsonArray("steps").spliterator(), false)
                                 .map(JsonElement::getAsJsonObject)
                                 .toList()))

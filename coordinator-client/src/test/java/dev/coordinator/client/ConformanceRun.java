@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /** One {@link ConformanceCase} with the Java client: its state machine and lease clock, and scripted nodes and clocks. */
 final class ConformanceRun {
@@ -27,9 +31,11 @@ final class ConformanceRun {
     private static final int UNKNOWN_ROLE = 99;
 
     private final JsonObject standardResponse;
-    private ReportedState declared = new ReportedState(Member.of("billing", "billing-1"), Optional.empty());
-    private final MembershipStateMachine machine =
-            new MembershipStateMachine(declared, List.of(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
+    private ReportedState declared;
+    private final MembershipStateMachine machine;
+    private final List<Epoch> epochs = new ArrayList<>();
+    private final List<PendingWrite> writes = new ArrayList<>();
+    private final List<String> written = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
     private long monotonic = Duration.ofSeconds(1000).toNanos();
     private long uptime = Duration.ofSeconds(5000).toNanos();
@@ -42,6 +48,7 @@ final class ConformanceRun {
     private long stop;
     private LeaseTime workBegin = clock.read();
     private boolean ended;
+    private boolean rejected;
 
     /** @param node changes when the client selects another node */
     private record Sent(MembershipRequest request, int node) {
@@ -63,6 +70,19 @@ final class ConformanceRun {
             if (checkIn.nonce() != 0) {
                 fields.put("nonce", Long.toUnsignedString(checkIn.nonce()));
             }
+            CheckInRequest message =
+                    RequestProtoMapper.checkIn(new MembershipRequest.InstanceRun("billing", "billing-1", 5), checkIn);
+            if (message.hasCheckpointWrite()) {
+                fields.put(
+                        "checkpointWrite",
+                        "{\"epoch\":\"%d\",\"values\":%s}"
+                                .formatted(
+                                        message.getCheckpointWrite().getEpoch(),
+                                        new Gson()
+                                                .toJson(message.getCheckpointWrite()
+                                                        .getValuesMap())));
+            }
+            fields.put("leaseTtlMs", Long.toString(message.getLeaseTtlMs()));
             Member member = checkIn.reportedState().member();
             fields.put("address", member.address());
             fields.put("priority", Integer.toString(member.priority()));
@@ -74,13 +94,18 @@ final class ConformanceRun {
         }
     }
 
-    private ConformanceRun(JsonObject standardResponse) {
-        this.standardResponse = standardResponse;
+    private ConformanceRun(ConformanceCase conformanceCase) {
+        standardResponse = conformanceCase.response();
+        declared = new ReportedState(
+                Member.of("billing", "billing-1").leaseTtl(Duration.ofSeconds(conformanceCase.leaseTtlSeconds())),
+                Optional.empty());
+        machine = new MembershipStateMachine(
+                declared, List.of(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
         perform(machine.start(clock.read()));
     }
 
     static void of(ConformanceCase conformanceCase) {
-        ConformanceRun run = new ConformanceRun(conformanceCase.response());
+        ConformanceRun run = new ConformanceRun(conformanceCase);
         run.machine
                 .progressDeadline()
                 .setLimit(run.clock.read(), Duration.ofSeconds(conformanceCase.progressDeadlineSeconds()));
@@ -133,6 +158,14 @@ final class ConformanceRun {
         } else if (step.has("progress")) {
             machine.progressDeadline().progress(clock.read());
             perform(machine.tick(clock.read()));
+        } else if (step.has("write")) {
+            PendingWrite write =
+                    new PendingWrite(epochs.get(0), texts(step.getAsJsonObject("write")), new CompletableFuture<>());
+            writes.add(write);
+            written.add("PENDING");
+            perform(machine.write(clock.read(), write));
+        } else if (step.has("written")) {
+            assertThat(new Gson().toJson(written)).isEqualTo(step.get("written").toString());
         } else if (step.has("shows")) {
             perform(machine.tick(clock.read()));
             compare(step.getAsJsonObject("shows"), shown());
@@ -148,6 +181,8 @@ final class ConformanceRun {
             perform(machine.applicationStopped(clock.read(), stop));
         } else if (step.has("leave")) {
             perform(machine.leave(clock.read()));
+        } else if (step.get("over").getAsString().equals("rejected")) {
+            assertThat(rejected).isTrue();
         } else {
             assertThat(ended).isTrue();
             assertThat(machine.snapshot().status().role())
@@ -170,11 +205,15 @@ final class ConformanceRun {
             result = result.priority(update.get("priority").getAsInt());
         }
         if (update.get("labels") instanceof JsonObject labels) {
-            Map<String, String> values = new HashMap<>();
-            labels.asMap().forEach((key, value) -> values.put(key, value.getAsString()));
-            result = result.labels(values);
+            result = result.labels(texts(labels));
         }
         return result;
+    }
+
+    private static Map<String, String> texts(JsonObject json) {
+        Map<String, String> values = new HashMap<>();
+        json.asMap().forEach((key, value) -> values.put(key, value.getAsString()));
+        return values;
     }
 
     private Map<String, String> shown() {
@@ -188,6 +227,9 @@ final class ConformanceRun {
         snapshot.held()
                 .flatMap(held -> snapshot.signedToken().forEpoch(held.epoch()))
                 .ifPresent(token -> shown.put("signedToken", token));
+        shown.put(
+                "checkpoints", new Gson().toJson(snapshot.checkpoints().known().values()));
+        shown.put("mayBeOld", Boolean.toString(snapshot.checkpoints().known().mayBeOld()));
         return shown;
     }
 
@@ -231,11 +273,12 @@ final class ConformanceRun {
             int status = step.get("status").getAsInt();
             Duration retryAfter = Duration.ofSeconds(
                     step.has("retryAfter") ? step.get("retryAfter").getAsLong() : 0);
+            boolean invalidField = step.toString().contains("INVALID_FIELD");
             perform(machine.handleFailure(
                     now,
                     request.seq(),
-                    status == 403
-                            ? new RequestFailure.PermanentRejection("403")
+                    status == 403 || invalidField
+                            ? new RequestFailure.PermanentRejection(Integer.toString(status), invalidField)
                             : new RequestFailure.RetryLater(Integer.toString(status), retryAfter)));
         } else if (step.has("firstFails") && sent.get(number - 1).node() == 0) {
             throw new AssertionError("a check-in went to the node that is down");
@@ -269,6 +312,15 @@ final class ConformanceRun {
                     .setEpoch(number(primary, "epoch"))
                     .setAddress(primary.has("address") ? primary.get("address").getAsString() : ""));
         }
+        if (json.get("checkpoints") instanceof JsonObject checkpoints) {
+            response.getCheckpointsBuilder()
+                    .putAllValues(checkpoints.get("values") instanceof JsonObject values ? texts(values) : Map.of())
+                    .setMayBeOld(checkpoints.has("mayBeOld"));
+        }
+        if (json.get("checkpointWrite") instanceof JsonObject result) {
+            response.getCheckpointWriteBuilder()
+                    .setOutcome(CheckpointOutcome.valueOf(result.get("outcome").getAsString()));
+        }
         String role = json.get("role").getAsString();
         return role.equals("ROLE_OF_A_LATER_RELEASE")
                 ? response.setRoleValue(UNKNOWN_ROLE).build()
@@ -293,10 +345,17 @@ final class ConformanceRun {
                 sent.add(new Sent(send.message(), node));
             } else if (effect instanceof Effect.SwitchEndpoint) {
                 node++;
-            } else if (effect instanceof Effect.StartApplication) {
+            } else if (effect instanceof Effect.StartApplication start) {
+                epochs.add(start.epoch());
                 workBegin = clock.read();
             } else if (effect instanceof Effect.StopApplication stopApplication) {
                 stop = stopApplication.number();
+            } else if (effect instanceof Effect.WriteEnded end) {
+                written.set(
+                        writes.indexOf(end.write()),
+                        end.failure().map(failure -> failure.reason().name()).orElse("CONFIRMED"));
+            } else if (effect instanceof Effect.Rejected) {
+                rejected = true;
             } else if (effect instanceof Effect.Ended) {
                 ended = true;
             }

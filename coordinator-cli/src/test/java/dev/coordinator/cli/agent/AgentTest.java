@@ -14,6 +14,7 @@ import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
@@ -100,6 +101,28 @@ final class AgentTest {
         assertThat(cluster.sessionRequests.get(1).getRenewal().hasHoldingEpoch())
                 .isTrue();
         assertThat(cluster.sessionRequests.get(2).getCheckIn().getPriority()).isEqualTo(4);
+    }
+
+    @Test
+    void aRepeatedWriteOfCheckpointsIsNeverSentAsARenewal() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster());
+        agent(cluster.node.address());
+        CheckpointWrite write = CheckpointWrite.newBuilder()
+                .setEpoch(7)
+                .putValues("offset", "1")
+                .build();
+
+        lease().checkIn(FakeCluster.checkIn("a", 1).toBuilder()
+                .setCheckpointWrite(write)
+                .build());
+        lease().checkIn(FakeCluster.checkIn("a", 2).toBuilder()
+                .setCheckpointWrite(write)
+                .build());
+        lease().checkIn(FakeCluster.checkIn("a", 3));
+
+        assertThat(cluster.sessionRequests.get(1).getCheckIn().getCheckpointWrite())
+                .isEqualTo(write);
+        assertThat(cluster.sessionRequests.get(2).hasRenewal()).isTrue();
     }
 
     @Test

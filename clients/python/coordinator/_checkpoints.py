@@ -1,0 +1,140 @@
+"""Checkpoints: a few named values that a primary hands to the next one."""
+import re
+from collections import deque
+from dataclasses import dataclass, field
+from typing import Any, Deque, Dict, Mapping, Optional
+
+MAX_NAMES, MAX_BYTES = 32, 4096
+MAX_WAITING = 1000
+
+_NAME = re.compile(r"[A-Za-z0-9._:/-]{1,128}")
+_SURROGATE = re.compile(r"[\ud800-\udfff]")
+
+
+@dataclass(frozen=True)
+class Checkpoints:
+    """Checkpoints of a pool."""
+
+    values: Mapping[str, str] = field(default_factory=dict)
+    may_be_old: bool = False  # the cluster was restored from a backup since the last write
+
+
+class CheckpointError(Exception):
+    """A write of checkpoints wasn't confirmed. The lease isn't affected.
+
+    With the `reason` OUTCOME_UNKNOWN, the next primary may still receive it. It has changed nothing with NOT_PRIMARY,
+    INVALID, TOO_LARGE, CLUSTER_FULL, UPGRADE_NOT_FINALIZED, NODE_TOO_OLD and REJECTED.
+    """
+
+    def __init__(self, reason: str, message: str) -> None:
+        super().__init__(reason, message)
+        self.reason, self.message = reason, message
+
+    def __str__(self) -> str:
+        return f"{self.reason}: {self.message}"
+
+
+def not_primary(epoch: int) -> CheckpointError:
+    return CheckpointError("NOT_PRIMARY", f"this instance doesn't hold epoch {epoch}")
+
+
+def changed(values: Mapping[str, str], changes: Mapping[str, Optional[str]]) -> Dict[str, str]:
+    """Returns the values after a write. Raises CheckpointError if a node could never accept that."""
+    _at_most(2 * MAX_NAMES, len(changes), "names in one write")
+    for name, value in changes.items():
+        if not isinstance(name, str) or not _NAME.fullmatch(name):
+            rule = "1 to 128 of [A-Za-z0-9._:/-]"
+            raise CheckpointError("INVALID", f"the name of a checkpoint must be {rule}, was {name!r:.200}")
+        if value is not None and (not isinstance(value, str) or _SURROGATE.search(value)):
+            raise CheckpointError("INVALID", f"checkpoint {name} must be valid Unicode text, was {value!r:.200}")
+    result = {name: value for name, value in {**values, **changes}.items() if value}
+    _at_most(MAX_NAMES, len(result), "names")
+    _at_most(MAX_BYTES, sum(len((name + value).encode()) for name, value in result.items()), "bytes")
+    return result
+
+
+def _at_most(limit: int, size: int, unit: str) -> None:
+    if size > limit:
+        raise CheckpointError("TOO_LARGE", f"checkpoints may have at most {limit} {unit}, would have {size}")
+
+
+class Write:
+    """One write. It is confirmed if it has ended without an error."""
+
+    def __init__(self, epoch: int, changes: Mapping[str, Optional[str]]) -> None:
+        changed({}, changes)
+        self.epoch = epoch
+        self.values = {name: value or "" for name, value in changes.items()}
+        self.attempts = 0
+        self.error: Optional[CheckpointError] = None
+        self.ended = False
+
+    def end(self, error: Optional[CheckpointError]) -> None:
+        self.error, self.ended = error, True
+
+
+class CheckpointQueue:
+    """Writes of one grant that wait for their result.
+
+    Every check-in carries the first write until its result is known, and only then the next one. Each check-in has a
+    higher sequence number, so a late attempt never overwrites a later write.
+    """
+
+    def __init__(self) -> None:
+        self._writes: Deque[Write] = deque()
+        self._renews_first = False  # a check-in was rejected with its write, which the next one could cause again
+
+    def __len__(self) -> int:
+        return len(self._writes)
+
+    def add(self, write: Write) -> None:
+        if len(self._writes) < MAX_WAITING:
+            self._writes.append(write)
+        else:
+            write.end(CheckpointError("REJECTED", f"{MAX_WAITING} writes are waiting already"))
+
+    def attach_to(self, body: Dict[str, Any]) -> None:
+        if self._writes and not self._renews_first:
+            write = self._writes[0]
+            write.attempts += 1
+            body["checkpointWrite"] = {"epoch": str(write.epoch), "values": write.values}
+
+    def answered(self, epoch: int, outcome: str, message: str) -> None:
+        """Applies the response to the latest check-in, in which the instance holds `epoch`."""
+        self._renews_first = False
+        if not self._writes or not self._writes[0].attempts:
+            return
+        write = self._writes.popleft()
+        if outcome == "CONFIRMED":
+            write.end(None)
+        elif outcome in ("INVALID", "TOO_LARGE", "CLUSTER_FULL", "UPGRADE_NOT_FINALIZED"):
+            write.end(CheckpointError(outcome, message))
+        elif not outcome and epoch == write.epoch:
+            write.end(_node_too_old())
+        elif outcome in ("", "NOT_HOLDER"):
+            write.end(_too_late(write, write.attempts > 1))
+        else:
+            write.end(CheckpointError("OUTCOME_UNKNOWN", message))
+
+    def rejected(self, message: str) -> None:
+        """The latest check-in, which carried a write, was rejected as a whole."""
+        self._renews_first = True
+        if self._writes:
+            write = self._writes.popleft()
+            reason = "OUTCOME_UNKNOWN" if write.attempts > 1 else "REJECTED"
+            write.end(_node_too_old() if "checkpointWrite: unknown field" in message else CheckpointError(reason, message))
+
+    def lease_ended(self) -> None:
+        while self._writes:
+            write = self._writes.popleft()
+            write.end(_too_late(write, write.attempts > 0))
+
+
+def _node_too_old() -> CheckpointError:
+    return CheckpointError("NODE_TOO_OLD", "the node runs a release without checkpoints")
+
+
+def _too_late(write: Write, may_be_applied: bool) -> CheckpointError:
+    if may_be_applied:
+        return CheckpointError("OUTCOME_UNKNOWN", f"epoch {write.epoch} has ended before the write was confirmed")
+    return not_primary(write.epoch)
