@@ -45,7 +45,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     /**
      * Maximum number of batches with commands in flight. Each costs the nodes the same number of thread switches,
-     * whatever its size. With four, batches were smaller and throughput was lower (docs/operate/sizing.md).
+     * whatever its size. More in flight would make them smaller.
      */
     static final int MAX_IN_FLIGHT_BATCHES = 1;
 
