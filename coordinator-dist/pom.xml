@@ -183,6 +183,21 @@
             </configuration>
           </execution>
           <execution>
+            <!-- Units, alerts and examples of release 0.1.0 link to these pages. Each line is a name and its text. -->
+            <id>moved-pages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-ec</argument>
+                <argument>mkdir -p target/moved-pages; while read -r name text; do echo "$text" >"target/moved-pages/$name"; done &lt;src/assembly/moved-pages.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- target/package: the files of the Linux packages -->
             <id>package-files</id>
             <phase>package</phase>
