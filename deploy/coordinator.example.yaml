@@ -16,6 +16,8 @@ cluster:
   # Create it once with `coordinator-server new-cluster-id`, and use it on every node. It prevents nodes of different
   # clusters from connecting. A node doesn't start with the value below.
   id: REPLACE-ME
+  # Name for people, which the web console shows.
+#  name: production
   # All nodes of a new cluster: 1 to 9, preferably an odd number. Other nodes connect to the raft address, clients to
   # the api address. This example runs three nodes on one machine. Later nodes are added with coordctl, and list only
   # themselves here.

@@ -21,7 +21,7 @@ import java.util.SortedMap;
  * @param successors number of instances that could take over: live, electable, not cordoned, not primary
  * @param recentLosses number of losses of all instances within the flap window
  * @param maxInstanceLosses number of losses of the instance that was lost most often
- * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE}
+ * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE} and a primary that is late
  * @param dualClaims the latest dual claims, oldest first
  * @param idle whether all instances have left in order, so that none wants the lease
  * @param ownSettings the settings that an operator has set
@@ -66,7 +66,8 @@ public record PoolView(
             int ofOne = instance.recentLosses(now);
             losses += ofOne;
             maxInstanceLosses = Math.max(maxInstanceLosses, ofOne);
-            if (notable.size() < MAX_NOTABLE && InstanceView.isNotable(instance, ofOne)) {
+            boolean isLatePrimary = pool.isHeldBy(instance) && !instance.isFresh(now);
+            if (isLatePrimary || (notable.size() < MAX_NOTABLE && InstanceView.isNotable(instance, ofOne))) {
                 notable.add(InstanceView.of(instance, now));
             }
         }

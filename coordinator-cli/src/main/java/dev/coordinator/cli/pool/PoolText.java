@@ -14,6 +14,7 @@ import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.Suspension;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -31,7 +32,28 @@ public final class PoolText {
     /** As the API defines it for {@code Finding.rank}. */
     private static final int RANK_WITHOUT_FINDINGS = 100;
 
+    private static final Finding OVERDUE = Finding.newBuilder()
+            .setCheck("renewal")
+            .setSeverity(Severity.SEVERITY_WARNING)
+            .setTitle("renewal overdue")
+            .setText("the primary is overdue with its check-in")
+            .setRank(7)
+            .build();
+
     private PoolText() {}
+
+    /**
+     * Adds the finding that the primary is overdue, for nodes of the first release, which report no findings.
+     *
+     * @param pool as it was read: a renewal since then would be unknown
+     */
+    public static Pool withOverdue(Pool pool) {
+        PoolSettings settings = pool.getSettings();
+        boolean isOverdue = pool.getState() == PoolState.POOL_STATE_HELD
+                && pool.getFindingsCount() == 0
+                && pool.getLeaseRemainingMs() < settings.getLeaseTtlMs() - settings.getCheckInIntervalMs() * 8 / 5;
+        return isOverdue ? pool.toBuilder().addFindings(OVERDUE).build() : pool;
+    }
 
     /** What the node found: "no successor; paused". Without findings the state: "held". */
     public static String summary(Pool pool) {

@@ -2,6 +2,7 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.NodeRole;
@@ -186,7 +187,7 @@ record ClusterSnapshot(
         }
 
         Pool extrapolate(Pool pool, TimePoint now) {
-            return pool.toBuilder()
+            return PoolText.withOverdue(pool).toBuilder()
                     .setLeaseRemainingMs(Math.max(0, pool.getLeaseRemainingMs() - millisUntil(now)))
                     .build();
         }

@@ -126,7 +126,7 @@ class ScreenRendererTest {
 
     @Test
     void poolsAreSortedAsChosen() {
-        assertThat(names(LIST)).containsExactly("d-vacant", "c-alone", "b-paused", "f-old", "a-well", "e-silent");
+        assertThat(names(LIST)).containsExactly("d-vacant", "e-silent", "c-alone", "b-paused", "f-old", "a-well");
         assertThat(names(LIST.withOrder(SortOrder.NAME, true)))
                 .startsWith("f-old")
                 .endsWith("a-well");

@@ -12,6 +12,7 @@ import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
@@ -48,6 +49,7 @@ record RpcRoute(
             PoolServiceGrpc.getServiceDescriptor(),
             PoolOperationsServiceGrpc.getServiceDescriptor(),
             CheckpointServiceGrpc.getServiceDescriptor(),
+            OverviewServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
             ClusterOperationsServiceGrpc.getServiceDescriptor(),
             ClusterUpgradeServiceGrpc.getServiceDescriptor());

@@ -59,6 +59,7 @@ public final class ApiServer {
     private final NodeHealth nodeHealth;
     private final AuthInterceptor authInterceptor;
     private final MemoryQuota memoryQuota;
+    private final NodeReporter reporter;
     private final Future<?> healthPoll;
 
     /**
@@ -138,6 +139,8 @@ public final class ApiServer {
         backups = new BackupEndpoint(settings, queries, state.status(), meter);
         nodeHealth = new NodeHealth(state.status());
         NodeDrain nodeDrain = new NodeDrain(nodes.self(), leases, nodeHealth);
+        ClusterEndpoint cluster = new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors);
+        reporter = new NodeReporter(state.stateReader(), nodes, changes.activity(), cluster::ownStatus);
         List<ServerServiceDefinition> own = List.of(
                 authInterceptor.guardIfAccessControlled(leases),
                 authInterceptor.guard(new PoolEndpoint(
@@ -148,7 +151,9 @@ public final class ApiServer {
                         settings.requiredPools())),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
                 authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
-                authInterceptor.guard(new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors)),
+                authInterceptor.guard(
+                        new OverviewEndpoint(state, queries, changes, reporter, executors, settings.requiredPools())),
+                authInterceptor.guard(cluster),
                 authInterceptor.guard(new ClusterOperationEndpoint(
                         settings.self(), nodes, nodeDrain, state.signingContext(), errors, executors)),
                 authInterceptor.guard(new ClusterUpgradeEndpoint(
@@ -253,6 +258,12 @@ public final class ApiServer {
                 grpc.connections(),
                 http.map(HttpServer::connections).orElse(0),
                 memoryQuota.reservedBytes());
+    }
+
+    /** Samples the activity of this node, and reports it to the others. To be called every second. */
+    public void report() {
+        ApiServerLoad load = load();
+        reporter.tick(load.connections() + load.httpConnections());
     }
 
     /** Ends streams whose callers lost their permission. To be called when the access rules may have changed. */

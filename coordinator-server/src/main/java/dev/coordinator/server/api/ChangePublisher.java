@@ -20,6 +20,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
     private final WatchHub hub;
     private final NudgeDispatcher nudges = new NudgeDispatcher();
     private final LongPolls longPolls = new LongPolls();
+    private final ActivityLog activity = new ActivityLog();
 
     private ChangePublisher(WatchHub hub) {
         this.hub = hub;
@@ -41,6 +42,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
     @Override
     public void applied(long logIndex, List<Change> changes) {
         nudges.publish(logIndex, changes);
+        activity.record(logIndex, changes, System.currentTimeMillis());
         hub.applied(logIndex, changes);
         changes.forEach(change -> longPolls.poolChanged(toPoolChange(logIndex, change)));
     }
@@ -69,6 +71,10 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
 
     WatchHub hub() {
         return hub;
+    }
+
+    ActivityLog activity() {
+        return activity;
     }
 
     LongPolls longPolls() {

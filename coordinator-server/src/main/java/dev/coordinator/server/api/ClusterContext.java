@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 /**
  * Access of the API to the nodes of the cluster.
  *
+ * @param clusterName for people; may be empty
  * @param rosterHolder current list of nodes
  * @param clusterMembershipService adds, moves and removes nodes
  * @param changeProgress of the node that is joining or leaving
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param webhooks deliveries by this node
  */
 public record ClusterContext(
+        String clusterName,
         RosterHolder rosterHolder,
         ClusterMembershipService clusterMembershipService,
         Supplier<Optional<ChangeProgress>> changeProgress,
@@ -46,6 +48,12 @@ public record ClusterContext(
 
         /** Latency of the latest writes to the log. */
         WriteLatency logWrites();
+
+        /** Mean time of the commits of this node as the leader since the last call, in microseconds; 0: none. */
+        int takeCommitMicros();
+
+        /** Sets the text that other nodes receive with the info of this node. It has no spaces. */
+        void publishReport(String report);
 
         /** Certificates of the listeners that use TLS. */
         List<CertificateStatus> certificates();

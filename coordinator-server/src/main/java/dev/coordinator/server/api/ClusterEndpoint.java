@@ -23,6 +23,7 @@ import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;
 import dev.coordinator.v1.ListVerificationKeysRequest;
+import dev.coordinator.v1.Node;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import io.grpc.stub.StreamObserver;
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** gRPC service for the status of this node and of the cluster as this node knows it. Works without a quorum. */
@@ -128,10 +130,21 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                 }));
     }
 
+    /** The status without anything about pools, and without a request to the other nodes. */
+    StatusResponse ownStatus(int rules) {
+        return response(
+                new Counts(0, 0, 0, ClusterTime.ZERO, rules, List.of()), ClusterProtoMapper.toProto(nodes, Map.of()));
+    }
+
     private StatusResponse response(Counts counts) {
+        return response(counts, ClusterProtoMapper.toProto(nodes));
+    }
+
+    private StatusResponse response(Counts counts, List<Node> members) {
         LogStatus log = state.status().get();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setClusterId(settings.clusterId())
+                .setClusterName(nodes.clusterName())
                 .setNodeId(settings.self().value())
                 .setRole(EnumProtoMapper.nodeRole(log.role()))
                 .setTerm(log.term())
@@ -157,8 +170,7 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
         response.addAllCertificates(
                 ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
         security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
-        response.addAllNodes(ClusterProtoMapper.toProto(nodes))
-                .setRosterVersion(nodes.rosterHolder().version());
+        response.addAllNodes(members).setRosterVersion(nodes.rosterHolder().version());
         if (log.leader().isEmpty()) {
             RosterHolder roster = nodes.rosterHolder();
             roster.configuredElsewhere(settings.self())

@@ -36,10 +36,13 @@ final class ClusterProtoMapper {
 
     /** Converts the nodes with everything that this node knows about them. */
     static List<Node> toProto(ClusterContext nodes) {
+        return toProto(nodes, nodes.peerStatusTracker().lagByNode());
+    }
+
+    static List<Node> toProto(ClusterContext nodes, Map<NodeId, Long> behind) {
         Optional<Set<NodeId>> reachable = nodes.self().reachableVoters();
         Optional<ChangeProgress> changeProgress =
                 reachable.isPresent() ? nodes.changeProgress().get() : Optional.empty();
-        Map<NodeId, Long> behind = nodes.peerStatusTracker().lagByNode();
         Map<NodeId, Boolean> contradictions = nodes.peerStatusTracker().divergedNodes();
         return nodes.rosterHolder().current().members().values().stream()
                 .map(member -> {

@@ -9,6 +9,7 @@ import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
@@ -34,6 +35,7 @@ final class MethodPermissions {
     MethodPermissions() {
         checkIns();
         reading();
+        summarizing();
         operating();
         administering();
     }
@@ -71,6 +73,24 @@ final class MethodPermissions {
         onPool(Permission.READ_CHECKPOINTS, CheckpointServiceGrpc.getGetCheckpointsMethod());
         always(CHECK_IN_ANY_POOL, PoolServiceGrpc.getGetOwnInstanceMethod());
         always(READ_ALL_POOLS, ClusterServiceGrpc.getGetMetricsMethod());
+    }
+
+    /** Responses about many pools contain only those that the caller may read. */
+    private void summarizing() {
+        onPool(
+                Permission.READ,
+                OverviewServiceGrpc.getGetTimelineMethod(),
+                OverviewServiceGrpc.getPreviewOperationMethod());
+        put(
+                OverviewServiceGrpc.getPreviewDrainMethod(),
+                request -> request.getPool().isEmpty()
+                        ? READ_ANY_POOL
+                        : RequiredPermission.ofPool(Permission.READ, request.getPool()));
+        always(
+                READ_ANY_POOL,
+                OverviewServiceGrpc.getSearchPoolsMethod(),
+                OverviewServiceGrpc.getListHostsMethod(),
+                OverviewServiceGrpc.getGetActivityMethod());
     }
 
     private void operating() {

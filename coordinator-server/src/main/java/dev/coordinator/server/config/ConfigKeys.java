@@ -42,6 +42,8 @@ final class ConfigKeys {
     static final ConfigKey<String> CLUSTER_ID = ConfigKey.required(
                     "cluster.id", new ClusterIdFormat(ValueFormats.id("A-Za-z0-9_-")))
             .declare("Random id from `coordinator-server new-cluster-id`, the same on every node.");
+    static final ConfigKey<String> CLUSTER_NAME = ConfigKey.derived("cluster.name", ValueFormats.title(), "none")
+            .declare("Name for people, such as `production`, the same on every node. The web console shows it.");
     static final ConfigKey<NodeList> NODES = ConfigKey.required("cluster.nodes", new NodeListFormat())
             .declare(
                     "Nodes of a new cluster, the same on every node. An odd number is best. Later changes are replicated: see operate/cluster.md.");

@@ -242,7 +242,7 @@ public record NodeConfiguration(
      * @param id random id of the cluster: 1 to 64 characters of {@code [A-Za-z0-9_-]}
      * @param nodes 1 to 9 nodes, in the order of the file, with unique ids and addresses
      */
-    public record ClusterSettings(String id, List<ClusterNode> nodes) {
+    public record ClusterSettings(String id, Optional<String> name, List<ClusterNode> nodes) {
 
         /** The node with this id, if the list contains it. */
         public Optional<ClusterNode> node(String id) {

@@ -80,7 +80,9 @@ final class ResolvedSettings {
         return new NodeConfiguration(
                 new NodeSettings(get(ConfigKeys.NODE_ID), get(ConfigKeys.DATA_DIR)),
                 new ClusterSettings(
-                        get(ConfigKeys.CLUSTER_ID), get(ConfigKeys.NODES).nodes()),
+                        get(ConfigKeys.CLUSTER_ID),
+                        find(ConfigKeys.CLUSTER_NAME),
+                        get(ConfigKeys.NODES).nodes()),
                 new ApiSettings(
                         get(ConfigKeys.API_LISTEN),
                         apiTls(),

@@ -144,6 +144,18 @@ final class ValueFormats {
                 wanted, Optional::of, wanted, id -> shape.matcher(id).matches(), QuotedText::of);
     }
 
+    /** Short text for people. */
+    static ValueFormat<String> title() {
+        String wanted = "1 to 64 printable characters";
+        Pattern shape = Pattern.compile("\\P{C}{1,64}");
+        return new ScalarFormat<>(
+                wanted,
+                Optional::of,
+                wanted,
+                text -> !text.isBlank() && shape.matcher(text).matches(),
+                QuotedText::of);
+    }
+
     static ValueFormat<Path> directory() {
         return path("a directory");
     }

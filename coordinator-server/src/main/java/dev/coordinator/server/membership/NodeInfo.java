@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param applied checksum of the log entries that it has applied; empty if its release does not report it
  * @param newestRules the newest version of the lease rules that it supports; 1 if its release does not report it
  * @param progress empty if its release does not report it
+ * @param report its figures for the API of the other nodes, without spaces; empty if its release does not report them
  */
 public record NodeInfo(
         NodeId node,
@@ -24,7 +25,8 @@ public record NodeInfo(
         boolean draining,
         Optional<LogChecksum> applied,
         int newestRules,
-        Optional<NodeProgress> progress) {
+        Optional<NodeProgress> progress,
+        String report) {
 
     /**
      * A node's progress, see {@link ProgressRule}.
@@ -36,7 +38,7 @@ public record NodeInfo(
 
     /** For a node of an older release, which reports no more. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty());
+        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty(), "");
     }
 
     /** For a node of this release. */
@@ -48,11 +50,17 @@ public record NodeInfo(
                 draining,
                 Optional.of(applied),
                 RulesVersion.latestNumber(),
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     public NodeInfo with(NodeProgress reported) {
-        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, Optional.of(reported));
+        return new NodeInfo(
+                node, storageId, lastLogIndex, draining, applied, newestRules, Optional.of(reported), report);
+    }
+
+    public NodeInfo withReport(String text) {
+        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, text);
     }
 
     /** Whether it has reported that it is stalled. */

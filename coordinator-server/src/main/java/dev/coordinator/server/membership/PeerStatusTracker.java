@@ -127,6 +127,13 @@ public final class PeerStatusTracker {
         return newest;
     }
 
+    /** {@link NodeInfo#report} by node. Nodes that have not responded for 10 s are missing. */
+    public Map<NodeId, String> reportsByNode() {
+        Map<NodeId, String> texts = new TreeMap<>();
+        recent().forEach((node, report) -> report.nodeInfo().ifPresent(found -> texts.put(node, found.report())));
+        return texts;
+    }
+
     private Map<NodeId, Report> recent() {
         long now = nanos.getAsLong();
         Map<NodeId, Report> recent = new TreeMap<>(reports);

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /** A running node with all its parts. */
 public final class CoordinatorNode implements AutoCloseable {
@@ -160,10 +161,12 @@ public final class CoordinatorNode implements AutoCloseable {
                         log,
                         clusterMembershipService,
                         callback -> nodeMetrics.text(reads, callback),
+                        nodeMetrics::takeCommitMicros,
                         tls);
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
                 PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
                 ClusterContext nodes = new ClusterContext(
+                        configuration.cluster().name().orElse(""),
                         rosterHolder,
                         clusterMembershipService,
                         membershipReconciler::progress,
@@ -189,6 +192,7 @@ public final class CoordinatorNode implements AutoCloseable {
                                 peerStatusTracker::tick)
                         .forEach(threads::every100Millis);
                 threads.everySecond(tls::reloadIfChanged);
+                threads.everySecond(api::report);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
                 return new CoordinatorNode(
                         threads, log, api, configuration.shutdown().grace());
@@ -285,11 +289,18 @@ public final class CoordinatorNode implements AutoCloseable {
                 RaftNode log,
                 ClusterMembershipService clusterMembershipService,
                 Consumer<Consumer<String>> metrics,
+                IntSupplier commitMicros,
                 NodeTlsContexts tls) {
             DrainLeadershipTransfer drainLeadershipTransfer = new DrainLeadershipTransfer(
                     self, clusterMembershipService, log::isDraining, log::status, System::nanoTime);
             return new LocalNodeStatus(
-                    log, drainLeadershipTransfer, metrics, configuration.node().dataDir(), tls, threads.membership());
+                    log,
+                    drainLeadershipTransfer,
+                    metrics,
+                    commitMicros,
+                    configuration.node().dataDir(),
+                    tls,
+                    threads.membership());
         }
     }
 }

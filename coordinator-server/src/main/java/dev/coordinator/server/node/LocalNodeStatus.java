@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,7 @@ final class LocalNodeStatus implements LocalNode {
     private final NodeTlsContexts tls;
     private final DrainLeadershipTransfer drainLeadershipTransfer;
     private final Consumer<Consumer<String>> metrics;
+    private final IntSupplier commitMicros;
     private final Executor executor;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile DiskSpace diskSpace = new DiskSpace(0, 0);
@@ -52,11 +54,13 @@ final class LocalNodeStatus implements LocalNode {
             RaftNode log,
             DrainLeadershipTransfer drainLeadershipTransfer,
             Consumer<Consumer<String>> metrics,
+            IntSupplier commitMicros,
             Path data,
             NodeTlsContexts tls,
             Executor executor) {
         this.log = log;
         this.metrics = metrics;
+        this.commitMicros = commitMicros;
         this.drainLeadershipTransfer = drainLeadershipTransfer;
         this.data = data;
         this.tls = tls;
@@ -131,6 +135,16 @@ final class LocalNodeStatus implements LocalNode {
     @Override
     public void metrics(Consumer<String> callback) {
         metrics.accept(callback);
+    }
+
+    @Override
+    public int takeCommitMicros() {
+        return commitMicros.getAsInt();
+    }
+
+    @Override
+    public void publishReport(String report) {
+        log.publishReport(report);
     }
 
     @Override

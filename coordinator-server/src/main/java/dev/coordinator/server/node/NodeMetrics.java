@@ -20,6 +20,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,8 @@ final class NodeMetrics implements LogMetrics {
     private final MetricsRegistry metricsRegistry;
     private final int poolsShown;
     private final RequiredPools requiredPools;
+    private final AtomicLong commits = new AtomicLong();
+    private final AtomicLong commitNanos = new AtomicLong();
 
     /** @param poolsShown number of pools with their own series */
     NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools) {
@@ -57,6 +60,14 @@ final class NodeMetrics implements LogMetrics {
     @Override
     public void batchCommitted(long nanos) {
         metricsRegistry.batches().recordCommitted(nanos);
+        commitNanos.addAndGet(nanos);
+        commits.incrementAndGet();
+    }
+
+    /** Mean time of the commits since the last call, in microseconds; 0: there were none. */
+    int takeCommitMicros() {
+        long count = commits.getAndSet(0);
+        return count == 0 ? 0 : (int) Math.min(Integer.MAX_VALUE, commitNanos.getAndSet(0) / count / 1_000);
     }
 
     @Override

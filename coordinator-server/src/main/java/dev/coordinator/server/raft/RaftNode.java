@@ -90,6 +90,7 @@ public final class RaftNode implements ReplicatedLog {
     private final ProgressMonitor progressMonitor;
     private final int drainingTimeoutMillis;
     private volatile boolean draining;
+    private volatile String report = "";
     private volatile boolean stopping;
     private boolean initialized;
     private boolean closed;
@@ -288,7 +289,13 @@ public final class RaftNode implements ReplicatedLog {
                         status().lastLogIndex(),
                         draining,
                         stateMachine.checksum().latest())
-                .with(progressMonitor.progress());
+                .with(progressMonitor.progress())
+                .withReport(report);
+    }
+
+    /** Sets the text that other nodes receive with the info of this node. */
+    public void publishReport(String text) {
+        report = text;
     }
 
     /** Checksum of the entries that this node has applied, for comparison with the other nodes. */

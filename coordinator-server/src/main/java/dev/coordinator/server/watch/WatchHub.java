@@ -98,6 +98,11 @@ public final class WatchHub implements AutoCloseable {
         return Optional.of(new Handle(subscription));
     }
 
+    /** Cursor for a watch of the changes after this log entry. */
+    public WatchCursor cursorAfter(long logIndex) {
+        return cursor(ChangeId.after(logIndex));
+    }
+
     /** Maximum number of watches. */
     public int maxWatches() {
         return limits.watches();

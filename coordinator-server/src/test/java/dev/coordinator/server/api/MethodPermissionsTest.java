@@ -10,6 +10,7 @@ import dev.coordinator.v1.BackupProto;
 import dev.coordinator.v1.ClusterProto;
 import dev.coordinator.v1.LeaseProto;
 import dev.coordinator.v1.OperationProto;
+import dev.coordinator.v1.OverviewProto;
 import dev.coordinator.v1.PoolProto;
 import io.grpc.MethodDescriptor.Marshaller;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ final class MethodPermissionsTest {
             LeaseProto.getDescriptor(),
             PoolProto.getDescriptor(),
             OperationProto.getDescriptor(),
+            OverviewProto.getDescriptor(),
             ClusterProto.getDescriptor(),
             BackupProto.getDescriptor());
 

@@ -50,6 +50,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
     long committed;
     boolean draining;
     String metrics = "";
+    String report = "";
 
     TestNodes() {
         for (String name : List.of("n1", "n2")) {
@@ -60,6 +61,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
 
     ClusterContext nodes(ImmediateLog log) {
         return new ClusterContext(
+                "",
                 rosterHolder,
                 new ClusterMembershipService(rosterHolder, this::replace, this, log::status, Runnable::run),
                 () -> changeProgress,
@@ -137,6 +139,16 @@ final class TestNodes implements VoterConfiguration, LocalNode {
     @Override
     public void metrics(Consumer<String> callback) {
         callback.accept(metrics);
+    }
+
+    @Override
+    public int takeCommitMicros() {
+        return 1_500;
+    }
+
+    @Override
+    public void publishReport(String published) {
+        report = published;
     }
 
     @Override

@@ -62,6 +62,7 @@ final class ExampleConfigurationTest {
         assertThat(read)
                 .usingRecursiveComparison()
                 .ignoringFields(
+                        "cluster.name",
                         "api.tls",
                         "raft.tls",
                         "api.unix",

@@ -10,6 +10,7 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.lease.Role;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import java.time.Duration;
@@ -162,7 +163,7 @@ public final class PoolFindings {
                     ? "; it stays primary if it doesn't within " + DurationText.atMost(pool.callOffInMillis())
                     : "";
             add(PoolCheck.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
-        } else if (isRenewalOverdue()) {
+        } else if (overdueMillis(pool) > 0) {
             warn(
                     PoolCheck.RENEWAL_OVERDUE,
                     primary + " is overdue with its check-in; its lease ends in "
@@ -171,10 +172,28 @@ public final class PoolFindings {
         }
     }
 
-    /** Later than one interval, its jitter of a tenth, and the half interval after which an instance counts as stale. */
-    private boolean isRenewalOverdue() {
-        PoolSettings settings = pool.settings();
-        return pool.leaseRemainingMillis() < settings.leaseTtlMillis() - settings.checkInIntervalMillis() * 8 / 5;
+    /** One interval, its jitter of a tenth, and the half interval after which an instance counts as stale. */
+    public static long overdueAfterMillis(PoolSettings settings) {
+        return settings.checkInIntervalMillis() * 8 / 5;
+    }
+
+    /**
+     * Time since the last check-in of a primary that is overdue; otherwise 0. The remaining lease alone doesn't tell:
+     * a lease from before the TTL was lowered is longer, and that of a draining primary may not be renewed.
+     */
+    public static long overdueMillis(PoolView pool) {
+        if (pool.primary().isEmpty()) {
+            return 0;
+        }
+        long silent = pool.leaseState() instanceof LeaseState.Draining
+                ? 0
+                : pool.settings().leaseTtlMillis() - pool.leaseRemainingMillis();
+        for (InstanceView each : pool.notableInstances()) {
+            if (!each.fresh() && (each.role() == Role.PRIMARY || each.role() == Role.DRAINING)) {
+                silent = each.lastCheckInAgoMillis();
+            }
+        }
+        return silent > overdueAfterMillis(pool.settings()) ? silent : 0;
     }
 
     private void checkIdentities() {

@@ -28,6 +28,7 @@ public final class NodeInfoProtocol {
     private static final String APPLIED = "applied=";
     private static final String RULES = "rules=";
     private static final String PROMPT = "prompt_ms=";
+    private static final String REPORT = "report=";
     private static final String STALLED = "stalled=yes";
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -55,6 +56,9 @@ public final class NodeInfoProtocol {
         if (nodeInfo.isStalled()) {
             fields.add(STALLED);
         }
+        if (!nodeInfo.report().isEmpty()) {
+            fields.add(REPORT + nodeInfo.report());
+        }
         return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -75,7 +79,8 @@ public final class NodeInfoProtocol {
                     value(fields, PROMPT)
                             .filter(NUMBER.asMatchPredicate())
                             .map(millis -> new NodeInfo.NodeProgress(
-                                    Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED)))));
+                                    Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED))),
+                    value(fields, REPORT).orElse("")));
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return Optional.empty();
         }

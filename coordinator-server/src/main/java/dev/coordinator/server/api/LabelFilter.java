@@ -1,0 +1,39 @@
+package dev.coordinator.server.api;
+
+import dev.coordinator.lease.PoolView.InstanceView;
+import java.util.Optional;
+
+/**
+ * Filter for instances by one label: {@code host=h1}, or {@code host} for any value.
+ *
+ * @param value empty: any
+ */
+record LabelFilter(String key, Optional<String> value) {
+
+    static final int MAX_CHARACTERS = 512;
+
+    static LabelFilter parse(String text) {
+        int equals = text.indexOf('=');
+        return equals < 0
+                ? new LabelFilter(text, Optional.empty())
+                : new LabelFilter(text.substring(0, equals), Optional.of(text.substring(equals + 1)));
+    }
+
+    boolean matches(InstanceView instance) {
+        String actual = instance.attributes().labels().get(key);
+        return actual != null && value.map(actual::equals).orElse(true);
+    }
+
+    /** Comment of the cordons of a drain, the same as that of {@code coordctl drain}. */
+    String drainComment() {
+        return "drain " + key + "=" + value.orElse("");
+    }
+
+    /** Whether a drain of this label has cordoned the instance. */
+    boolean hasDrained(InstanceView instance) {
+        return instance.cordon()
+                .map(cordon -> cordon.requester().comment())
+                .filter(comment -> comment.equals(drainComment()) || comment.startsWith(drainComment() + ": "))
+                .isPresent();
+    }
+}

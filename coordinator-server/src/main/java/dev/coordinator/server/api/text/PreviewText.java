@@ -1,0 +1,161 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.CommandResult.OperationAccepted;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.PoolView.PrimaryView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Preview of an operation as sentences, from a copy of the pool to which it was applied. */
+public final class PreviewText {
+
+    private final PoolView before;
+    private final PoolView after;
+    private final LeaseStateMachine copy;
+    private final OperationAccepted result;
+    private final List<String> sentences = new ArrayList<>();
+
+    private PreviewText(PoolView before, LeaseStateMachine copy, OperationAccepted result) {
+        this.before = before;
+        this.after = copy.view(before.name()).orElse(before);
+        this.copy = copy;
+        this.result = result;
+    }
+
+    /** Describes the operation, which was applied to {@code copy}. */
+    public static List<String> of(
+            Operation operation, PoolView before, LeaseStateMachine copy, OperationAccepted result) {
+        PreviewText text = new PreviewText(before, copy, result);
+        if (operation instanceof Operation.Switchover) {
+            text.switchover();
+        } else if (operation instanceof Operation.Failover) {
+            text.failover();
+        } else if (operation instanceof Operation.CallOff) {
+            text.callOff();
+        } else if (operation instanceof Operation.Pause) {
+            text.pause();
+        } else if (operation instanceof Operation.Resume) {
+            text.say("Automatic failover of " + before.name() + " would be resumed.");
+            text.outcome();
+        } else if (operation instanceof Operation.Cordon cordon) {
+            text.cordon(cordon.instance());
+        } else if (operation instanceof Operation.Uncordon uncordon) {
+            text.say(uncordon.instance() + " could become primary again, unless it reports that it must not.");
+            text.outcome();
+        } else {
+            throw new IllegalStateException("no preview of " + operation);
+        }
+        return text.sentences;
+    }
+
+    private void switchover() {
+        String primary = primary().map(InstanceId::value).orElse("The primary");
+        if (before.leaseState() instanceof LeaseState.Draining) {
+            say(primary + " was asked to stop already. That would continue, and " + successor() + " would take over.");
+        } else {
+            say(primary + " would be asked to stop; then " + successor() + " would take over.");
+            say("If " + primary + " didn't stop within "
+                    + DurationText.rough(before.settings().drainTimeoutMillis()) + ", it would stay primary.");
+        }
+        say("Between that stop and the next check-in of " + successor() + ", the pool has no primary." + lastGap());
+        result.successor()
+                .flatMap(id -> copy.instance(before.name(), id))
+                .filter(next -> !next.fresh())
+                .ifPresent(next -> say(next.id() + " is overdue with its check-in. If it has failed, " + primary
+                        + " would stay primary."));
+        if (before.pause().isPresent()) {
+            say("The pool is paused, which does not stop a switchover.");
+        }
+    }
+
+    private String lastGap() {
+        return copy.history(before.name()).orElse(List.of()).stream()
+                .filter(change -> change.kind() == ChangeKind.GRANTED && change.cause() == ChangeCause.SWITCHOVER)
+                .reduce((earlier, later) -> later)
+                .map(Change::vacantForMillis)
+                .map(millis -> " At the last switchover that took " + DurationText.rough(millis) + ".")
+                .orElse("");
+    }
+
+    private void failover() {
+        if (primary().isEmpty()) {
+            say(successor() + " would be chosen now, and be primary with its next check-in.");
+            return;
+        }
+        say(primary().get() + " would be asked to stop, and its lease would no longer be renewed.");
+        say(successor() + " would take over when it has stopped, or when its lease has ended: within "
+                + DurationText.atMost(after.leaseRemainingMillis()) + ".");
+    }
+
+    private void callOff() {
+        if (!(before.leaseState() instanceof LeaseState.Draining)) {
+            say("No handover is running.");
+        }
+        outcome();
+    }
+
+    private void pause() {
+        say("Automatic failover of " + before.name() + " would be paused.");
+        say(primary()
+                .map(id -> id + " would stay primary. If its lease ended, no other instance would take over.")
+                .orElse("It has no primary, and only the last primary could take the lease again."));
+        say("Switchovers and failovers that an operator requests would still work.");
+    }
+
+    private void cordon(InstanceId instance) {
+        say(instance + " could no longer become primary.");
+        if (!primary().equals(Optional.of(instance))) {
+            outcome();
+            if (before.successors() > 0 && after.successors() == 0) {
+                say("No other instance could take over then.");
+            }
+            return;
+        }
+        say("It is the primary: it would be asked to stop, and its lease would no longer be renewed and end within "
+                + DurationText.atMost(after.leaseRemainingMillis()) + ".");
+        if (after.pause().isPresent()) {
+            say("The pool is paused, so no other instance would take over.");
+        } else if (after.nextInLine().isEmpty()) {
+            say("No other instance could take over.");
+        } else {
+            say("Then " + after.nextInLine().get(0) + " would take over.");
+        }
+        say("For an orderly handover, switch over first.");
+    }
+
+    private void outcome() {
+        if (after.leaseState() instanceof LeaseState.Designated designated) {
+            say(designated.instance() + " would be primary with its next check-in.");
+        } else if (after.leaseState() instanceof LeaseState.Draining) {
+            say("The running handover would continue.");
+        } else {
+            say(after.primary()
+                    .map(primary -> primary.instance() + " would stay primary.")
+                    .orElse("The pool would have no primary yet."));
+        }
+    }
+
+    private Optional<InstanceId> primary() {
+        return before.primary().map(PrimaryView::instance);
+    }
+
+    private String successor() {
+        return result.successor()
+                .or(() -> after.nextInLine().stream().findFirst())
+                .map(InstanceId::value)
+                .orElse("the best candidate");
+    }
+
+    private void say(String sentence) {
+        sentences.add(sentence);
+    }
+}
