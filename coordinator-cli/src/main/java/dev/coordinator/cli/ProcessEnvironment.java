@@ -48,6 +48,7 @@ public final class ProcessEnvironment {
 
     public static Environment current() {
         return new Environment(
+                System.in,
                 writer(new CheckedOutput()),
                 new FileOutputStream(FileDescriptor.out),
                 writer(new FileOutputStream(FileDescriptor.err)),

@@ -2,9 +2,11 @@ package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.text.TextLayout;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ public final class CliRunner {
     private Path root = Path.of("/nonexistent");
     private Path home = root;
     private Runnable interrupt = () -> {};
+    private byte[] input = {};
     private Optional<String> typed = Optional.empty();
 
     CliRunner at(FakeNode... nodes) {
@@ -63,7 +66,13 @@ public final class CliRunner {
         return this;
     }
 
-    void pressCtrlC() {
+    /** Gives commands this standard input. */
+    public CliRunner withInput(String text) {
+        input = text.getBytes(StandardCharsets.UTF_8);
+        return this;
+    }
+
+    public void pressCtrlC() {
         interrupt.run();
     }
 
@@ -78,7 +87,7 @@ public final class CliRunner {
     }
 
     /** Standard error of the running command so far, or of the last one. */
-    String err() {
+    public String err() {
         return err.toString();
     }
 
@@ -92,6 +101,7 @@ public final class CliRunner {
 
     private Environment newEnvironment() {
         return new Environment(
+                new ByteArrayInputStream(input),
                 new PrintWriter(out),
                 binaryOut,
                 new PrintWriter(err),

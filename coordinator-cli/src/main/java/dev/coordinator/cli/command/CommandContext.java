@@ -18,6 +18,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -256,6 +257,11 @@ public final class CommandContext {
         PrintWriter out = printsToStandardError ? environment.err() : environment.out();
         lines.forEach(out::println);
         out.flush();
+    }
+
+    /** Standard input, for a file that is given as {@code -}. */
+    public InputStream standardInput() {
+        return environment.in();
     }
 
     /** Standard output, for a result that is no text. */

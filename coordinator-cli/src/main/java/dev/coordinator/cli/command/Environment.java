@@ -1,6 +1,7 @@
 package dev.coordinator.cli.command;
 
 import dev.coordinator.cli.text.TextLayout;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 /**
  * Environment of the process: everything outside of this program that it depends on, except the cluster.
  *
+ * @param in standard input, for a file that is given as {@code -}
  * @param out for results only
  * @param binaryOut the stream behind {@code out}, for a result that is no text
  * @param err for everything else
@@ -23,6 +25,7 @@ import java.util.function.Supplier;
  * @param readLine reads the next line that the user types; empty at the end of the input
  */
 public record Environment(
+        InputStream in,
         PrintWriter out,
         OutputStream binaryOut,
         PrintWriter err,

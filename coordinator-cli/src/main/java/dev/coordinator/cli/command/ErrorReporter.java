@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -121,7 +122,7 @@ public final class ErrorReporter {
     }
 
     /** Formatter for violated rules: turns the field names and milliseconds of the API into options and durations. */
-    static final class ViolationFormatter {
+    public static final class ViolationFormatter {
 
         private static final String SETTINGS = "settings.";
         private static final String MILLIS = "_ms";
@@ -134,6 +135,11 @@ public final class ErrorReporter {
 
         /** Returns a text such as "--lease-ttl: at least 3 times --check-in-interval = 1m 30s, not 1s". */
         static String format(ViolatedRule violated) {
+            return format(violated, ViolationFormatter::option);
+        }
+
+        /** As above, with other names than options for settings such as {@code lease_ttl}. */
+        public static String format(ViolatedRule violated, UnaryOperator<String> naming) {
             if (!violated.field().startsWith(SETTINGS)) {
                 return violated.field() + ": " + violated.rule();
             }
@@ -142,10 +148,10 @@ public final class ErrorReporter {
             if (name.endsWith(MILLIS)) {
                 rule = MULTIPLE.matcher(rule).replaceAll("$1 times ");
                 rule = NUMBER.matcher(rule).replaceAll(number -> DurationText.exact(Long.parseLong(number.group())));
-                rule = NAME.matcher(rule).replaceAll(other -> option(other.group(1)));
+                rule = NAME.matcher(rule).replaceAll(other -> naming.apply(other.group(1)));
                 name = name.substring(0, name.length() - MILLIS.length());
             }
-            return option(name) + ": " + rule;
+            return naming.apply(name) + ": " + rule;
         }
 
         private static String option(String name) {

@@ -52,6 +52,7 @@ public final class ClusterClient implements AutoCloseable {
     private final Map<Endpoint, NodeConnection> connections = new LinkedHashMap<>();
     private @Nullable EventLoopGroup group;
     private Optional<Endpoint> lastResponder = Optional.empty();
+    private boolean prefersLastResponder;
 
     /** Creates a client without TLS and without a token. */
     public ClusterClient(List<Endpoint> endpoints, Duration timeout) {
@@ -78,6 +79,12 @@ public final class ClusterClient implements AutoCloseable {
         this.timeout = timeout;
         this.credentials = credentials;
         this.token = token;
+    }
+
+    /** Starts each request at the endpoint that responded last, so that a silent node delays only one of many. */
+    public ClusterClient preferLastResponder() {
+        prefersLastResponder = true;
+        return this;
     }
 
     public List<Endpoint> endpoints() {
@@ -187,7 +194,8 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private <Q, A> A callAny(MethodDescriptor<Q, A> method, Q request, RequestKind requestKind) {
-        return tryEach(endpoints, requestKind, (endpoint, share) -> callNode(endpoint, method, request, share));
+        List<Endpoint> order = prefersLastResponder ? endpointsByLastResponse() : endpoints;
+        return tryEach(order, requestKind, (endpoint, share) -> callNode(endpoint, method, request, share));
     }
 
     /** Tries one endpoint after another, and all again while the cluster has no leader, until one succeeds. */

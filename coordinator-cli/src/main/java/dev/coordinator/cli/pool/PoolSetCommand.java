@@ -48,8 +48,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class PoolSetCommand extends CliCommand {
 
-    private static final int MAX_COMMENT_LENGTH = 256;
-
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
 
@@ -91,27 +89,12 @@ public final class PoolSetCommand extends CliCommand {
                 .setPool(pool)
                 .setSettings(settings)
                 .setRequestedBy(requester.requestedBy(context))
-                .setComment(comment(settings))
+                .setComment(PoolText.settingsComment(requester.comment(), settings))
                 .setValidateOnly(validateOnly)
                 .build();
         return validateOnly
                 ? cluster.read(PoolServiceGrpc.getUpdatePoolSettingsMethod(), request)
                 : cluster.write(PoolServiceGrpc.getUpdatePoolSettingsMethod(), request);
-    }
-
-    /**
-     * The operator's comment and the new values, because the history shows only the author and the comment of such a
-     * change. If both together are too long, the comment is shortened. A comment that is too long alone is sent as it
-     * is, and rejected.
-     */
-    private String comment(PoolSettings settings) {
-        String set = PoolText.givenSettings(settings);
-        String comment = requester.comment();
-        if (comment.isEmpty() || comment.length() > MAX_COMMENT_LENGTH) {
-            return comment.isEmpty() ? set : comment;
-        }
-        int room = MAX_COMMENT_LENGTH - set.length() - " ()".length();
-        return (comment.length() <= room ? comment : TextWidth.fit(comment, room)) + " (" + set + ")";
     }
 
     private int dryRun(ClusterClient cluster, PoolSettings settings) {

@@ -6,6 +6,7 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.Change;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 
 /** Text of a pool and of its parts, for tables, descriptions and messages. */
 public final class PoolText {
+
+    private static final int MAX_COMMENT_LENGTH = 256;
 
     private static final String RANKING_INDENT = " ".repeat("2026-03-01T12:00:00  ".length());
 
@@ -204,8 +207,22 @@ public final class PoolText {
         return values;
     }
 
+    /**
+     * The operator's comment and the new values, because the history shows only the author and the comment of such a
+     * change. If both together are too long, the comment is shortened. A comment that is too long alone is sent as it
+     * is, and rejected.
+     */
+    public static String settingsComment(String comment, PoolSettings settings) {
+        String set = givenSettings(settings);
+        if (comment.isEmpty() || comment.length() > MAX_COMMENT_LENGTH) {
+            return comment.isEmpty() ? set : comment;
+        }
+        int room = MAX_COMMENT_LENGTH - set.length() - " ()".length();
+        return (comment.length() <= room ? comment : TextWidth.fit(comment, room)) + " (" + set + ")";
+    }
+
     /** The settings that have a value, on one line: {@code lease-ttl 20s, failback yes}. */
-    static String givenSettings(PoolSettings settings) {
+    private static String givenSettings(PoolSettings settings) {
         Map<String, String> values = settingValues(settings);
         return settings.getAllFields().keySet().stream()
                 .map(field -> field.getName().replaceFirst("_ms$", "").replace('_', '-'))

@@ -81,6 +81,7 @@ class EveryCommandIT {
         setsAPoolUp();
         showsThePool();
         movesThePrimary();
+        changesManyPools();
         pausesAndCordons();
         checksInAsAnInstance();
         changesTheNodes();
@@ -150,6 +151,14 @@ class EveryCommandIT {
         expect(0, "app-b", "call-off", POOL);
         expect(0, "app-a .*\\b3\\b", "failover", POOL, "--comment", "北京的节点坏了，请换一台机器，谢谢大家的帮助");
         expect(0, reason, "history", POOL);
+    }
+
+    private void changesManyPools() throws Exception {
+        Path file = Files.writeString(cluster.file("pools.yaml"), "pools: {orders: {hold_down: 1m}}");
+        expect(0, "orders hold_down 5m 1m", "apply", "-f", file.toString());
+        expect(0, "orders: .*hold_down: 1m", "export");
+        expect(0, "a 1 1", "rebalance", "--by", "zone");
+        expect(1, "orders is left", "drain", "--label", "zone=a");
     }
 
     private void pausesAndCordons() throws Exception {

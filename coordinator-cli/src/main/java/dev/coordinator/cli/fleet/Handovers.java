@@ -1,0 +1,103 @@
+package dev.coordinator.cli.fleet;
+
+import com.google.common.collect.Comparators;
+import dev.coordinator.v1.Change;
+import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.GetHistoryRequest;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolOperationsServiceGrpc;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.SwitchOverRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Switchovers in one pool, each followed to its end.
+ *
+ * <p>It polls the pool. Unlike a watch, that also shows the end of a handover that an earlier run has started.
+ */
+final class Handovers {
+
+    private static final Duration FIRST_POLL = Duration.ofMillis(50);
+    private static final Duration SLOWEST_POLL = Duration.ofSeconds(1);
+
+    private final PatientClient client;
+    private final String pool;
+
+    Handovers(PatientClient client, String pool) {
+        this.client = client;
+        this.pool = pool;
+    }
+
+    /**
+     * Waits until no handover is running, and returns the pool; empty if it no longer exists.
+     *
+     * @throws PoolLeftException if that takes longer than the pool's settings allow
+     */
+    Optional<PoolMembers> awaitEnd() {
+        Duration waited = Duration.ZERO;
+        Duration pause = FIRST_POLL;
+        Optional<Pool> current = client.find(pool);
+        while (current.filter(PoolMembers::isMoving).isPresent()) {
+            // The primary stops or its lease ends; then two chosen instances may fail to check in.
+            PoolSettings settings = current.get().getSettings();
+            if (waited.toMillis() > settings.getDrainTimeoutMs() + 3 * settings.getLeaseTtlMs()) {
+                throw new PoolLeftException("its handover has not ended. To see why: coordctl explain " + pool);
+            }
+            client.sleep(pause);
+            waited = waited.plus(pause);
+            pause = Comparators.min(pause.multipliedBy(2), SLOWEST_POLL);
+            current = client.find(pool);
+        }
+        return current.flatMap(client::members);
+    }
+
+    /**
+     * Hands the lease over, and returns the pool afterwards. If the pool has changed since it was read, the primary may
+     * be any instance.
+     *
+     * @throws PoolLeftException if the handover is cancelled, or no instance takes over
+     */
+    Optional<PoolMembers> switchOver(PoolMembers before, String to, String requestedBy, String comment) {
+        try {
+            client.write(
+                    PoolOperationsServiceGrpc.getSwitchOverMethod(),
+                    SwitchOverRequest.newBuilder()
+                            .setPool(pool)
+                            .setTo(to)
+                            .setRequestedBy(requestedBy)
+                            .setComment(comment)
+                            .build());
+        } catch (StatusRuntimeException rejection) {
+            if (rejection.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
+                throw rejection;
+            }
+            return awaitEnd(); // The pool has changed, perhaps by an unconfirmed attempt of this request.
+        }
+        Optional<PoolMembers> after = awaitEnd();
+        after.ifPresent(members -> requireNewEpoch(before.pool(), members.pool()));
+        return after;
+    }
+
+    private void requireNewEpoch(Pool before, Pool after) {
+        if (!after.hasPrimary()) {
+            throw new PoolLeftException("no instance has taken over. To see why: coordctl explain " + pool);
+        }
+        if (after.getPrimary().getEpoch() == before.getPrimary().getEpoch()) {
+            GetHistoryRequest history = GetHistoryRequest.newBuilder()
+                    .setPool(pool)
+                    .setNewestFirst(true)
+                    .build();
+            throw new PoolLeftException(
+                    client.read(PoolServiceGrpc.getGetHistoryMethod(), history).getChangesList().stream()
+                                    .filter(change -> change.getKind() == ChangeKind.CHANGE_KIND_DRAIN_CALLED_OFF)
+                                    .map(Change::getText)
+                                    .findFirst()
+                                    .orElse("the handover was cancelled")
+                            + ". To force it: coordctl failover " + pool);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.coordinator.cli.fleet;
+
+import com.google.common.collect.Comparators;
+import dev.coordinator.cli.command.CancellationSignal;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
+import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.v1.ListInstancesRequest;
+import dev.coordinator.v1.Pool;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Client for requests that are safe to repeat. It outlasts a change of the leader, and an overloaded node. */
+final class PatientClient {
+
+    /** A request is repeated for this multiple of {@code --timeout}. */
+    private static final int TIMEOUTS = 6;
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
+    private final ClusterClient cluster;
+    private final CancellationSignal stop;
+
+    PatientClient(ClusterClient cluster, CancellationSignal stop) {
+        this.cluster = cluster;
+        this.stop = stop;
+    }
+
+    /** Reads a pool; empty if it doesn't exist. */
+    Optional<Pool> find(String pool) {
+        return unlessMissing(() -> call(any -> PoolQueries.fetch(any, pool)));
+    }
+
+    /** Reads the instances of a pool; empty if it no longer exists. */
+    Optional<PoolMembers> members(Pool pool) {
+        return unlessMissing(() -> call(any -> PoolQueries.listInstances(
+                        any, ListInstancesRequest.newBuilder().setPool(pool.getName()), Integer.MAX_VALUE)))
+                .map(response -> new PoolMembers(
+                        pool,
+                        response.getInstancesList().stream()
+                                .map(instance ->
+                                        instance.toBuilder().clearInfo().build())
+                                .toList()));
+    }
+
+    private static <A> Optional<A> unlessMissing(Supplier<A> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (StatusRuntimeException rejection) {
+            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw rejection;
+        }
+    }
+
+    <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
+        return call(any -> any.read(method, request));
+    }
+
+    <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
+        return call(any -> any.write(method, request));
+    }
+
+    private <A> A call(Function<ClusterClient, A> request) {
+        long endNanos =
+                System.nanoTime() + cluster.timeout().multipliedBy(TIMEOUTS).toNanos();
+        while (true) {
+            try {
+                return request.apply(cluster);
+            } catch (ClusterUnavailableException | OutcomeUnknownException | StatusRuntimeException failure) {
+                Optional<Duration> pause = failure instanceof StatusRuntimeException rejection
+                        ? ErrorDetails.of(rejection).retryAfter()
+                        : Optional.of(Duration.ZERO);
+                if (pause.isEmpty() || System.nanoTime() - endNanos >= 0) {
+                    throw failure;
+                }
+                sleep(Comparators.max(pause.get(), RETRY_PAUSE));
+            }
+        }
+    }
+
+    /** @throws CancellationException if the run is stopped */
+    void sleep(Duration pause) {
+        if (!stop.sleep(pause)) {
+            throw new CancellationException();
+        }
+    }
+}

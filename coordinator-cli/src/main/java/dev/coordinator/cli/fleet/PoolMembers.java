@@ -1,0 +1,76 @@
+package dev.coordinator.cli.fleet;
+
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Pool with all its instances. The instances were read a moment after the pool. */
+record PoolMembers(Pool pool, List<Instance> instances) {
+
+    String name() {
+        return pool.getName();
+    }
+
+    Optional<Instance> instance(String id) {
+        return instances.stream()
+                .filter(each -> each.getInstanceId().equals(id))
+                .findFirst();
+    }
+
+    Optional<Instance> primary() {
+        return instance(pool.getPrimary().getInstanceId());
+    }
+
+    /** The instance that a running handover makes primary, if it is known. */
+    Optional<Instance> successor() {
+        return isMoving(pool) ? instance(pool.getDesignated()).or(() -> instance(pool.getTarget())) : Optional.empty();
+    }
+
+    /** Eligible instances that check in on time, including the primary. */
+    List<Instance> candidates() {
+        return instances.stream()
+                .filter(each -> isEligible(each) && each.getFresh())
+                .toList();
+    }
+
+    static boolean isEligible(Instance instance) {
+        return instance.getLive() && instance.getElectable() && !instance.hasCordon() && !instance.hasEviction();
+    }
+
+    static boolean isMoving(Pool pool) {
+        return pool.getState() == PoolState.POOL_STATE_DRAINING || pool.getState() == PoolState.POOL_STATE_DESIGNATED;
+    }
+
+    /** Value of a label; empty if the instance doesn't have it. */
+    static String host(Instance instance, String label) {
+        return instance.getLabelsOrDefault(label, "");
+    }
+
+    /** Values of a label among these instances. */
+    static SortedSet<String> hosts(List<Instance> instances, String label) {
+        return instances.stream()
+                .map(each -> host(each, label))
+                .filter(host -> !host.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Those of the instances that have the highest priority. */
+    static List<Instance> preferred(List<Instance> instances) {
+        int highest = instances.stream().mapToInt(Instance::getPriority).max().orElse(0);
+        return instances.stream().filter(each -> each.getPriority() == highest).toList();
+    }
+
+    /** The best of the instances; one on this host, if there is one. */
+    static Optional<Instance> best(List<Instance> instances, String label, String host) {
+        return instances.stream()
+                .min(Comparator.comparing((Instance each) -> !host(each, label).equals(host))
+                        .thenComparingInt(each -> -each.getPriority())
+                        .thenComparingInt(Instance::getRecentLosses));
+    }
+}

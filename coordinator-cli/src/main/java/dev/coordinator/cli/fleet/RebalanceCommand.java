@@ -1,0 +1,166 @@
+package dev.coordinator.cli.fleet;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
+import dev.coordinator.cli.fleet.PoolStep.StepResult;
+import dev.coordinator.v1.Instance;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "rebalance",
+        description = {
+            "Even out the primaries over the hosts, with the fewest switchovers.",
+            "A primary moves to any instance that is electable, on time and not cordoned, even one of lower priority.",
+            "It stays if its pool is paused, or if failback would undo the move. If that keeps the hosts uneven, or",
+            "a handover fails, the exit status is 1. It is safe to run the command again.",
+        },
+        footer = {
+            "",
+            "  coordctl rebalance --by host --dry-run",
+            "  coordctl rebalance --by zone --prefix shard- --parallel 8",
+        })
+public final class RebalanceCommand extends FleetCommand {
+
+    @Option(
+            names = "--by",
+            order = 1,
+            required = true,
+            paramLabel = "LABEL",
+            description = "Label whose values get equal numbers of primaries, such as host or zone.")
+    private String label = "";
+
+    /**
+     * Where a primary is, or will be after the running handover, and where it may move.
+     *
+     * @param obstacle why it may not move to the hosts of all candidates
+     */
+    private record Placement(PoolMembers pool, HostChoice choice, String obstacle) {}
+
+    @Override
+    void validate() {
+        if (label.isEmpty() || label.contains("=")) {
+            throw new UsageException("--by must be the name of a label, such as host, not '" + label + "'.");
+        }
+    }
+
+    @Override
+    String label() {
+        return label;
+    }
+
+    @Override
+    String mark() {
+        return "rebalance by " + label;
+    }
+
+    @Override
+    Optional<String> instancesHeading() {
+        return Optional.empty();
+    }
+
+    @Override
+    Optional<String> missing(List<PoolMembers> pools) {
+        return pools.stream()
+                        .allMatch(pool ->
+                                PoolMembers.hosts(pool.instances(), label).isEmpty())
+                ? Optional.of(noInstanceWith(pools, Optional.empty()))
+                : Optional.empty();
+    }
+
+    @Override
+    List<PoolStep> plan(List<PoolMembers> pools, Set<String> failed) {
+        List<Placement> placements = pools.stream()
+                .flatMap(pool -> placement(pool, failed.contains(pool.name())).stream())
+                .toList();
+        List<String> hosts =
+                EvenAssignment.of(placements.stream().map(Placement::choice).toList());
+        Multiset<String> loads = HashMultiset.create(hosts);
+        return IntStream.range(0, hosts.size())
+                .filter(index -> !failed.contains(placements.get(index).pool().name()))
+                .mapToObj(index -> step(placements.get(index), hosts.get(index), loads))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Empty for a pool whose primary is missing, or lacks the label. */
+    private Optional<Placement> placement(PoolMembers pool, boolean hasFailed) {
+        return pool.successor()
+                .or(pool::primary)
+                .filter(primary -> !PoolMembers.host(primary, label).isEmpty())
+                .map(primary -> {
+                    Optional<String> obstacle = hasFailed ? Optional.of("its move has failed") : obstacle(pool);
+                    Set<String> allowed = obstacle.isPresent() ? Set.of() : PoolMembers.hosts(targets(pool), label);
+                    return new Placement(
+                            pool,
+                            new HostChoice(PoolMembers.host(primary, label), allowed),
+                            obstacle.orElse("failback would undo the move"));
+                });
+    }
+
+    private static Optional<String> obstacle(PoolMembers pool) {
+        if (PoolMembers.isMoving(pool.pool())) {
+            return Optional.of("a handover is running");
+        }
+        if (pool.pool().getPaused()) {
+            return Optional.of("it is paused");
+        }
+        return pool.pool().hasScheduledSwitchover() ? Optional.of("a switchover is scheduled") : Optional.empty();
+    }
+
+    /** Candidates that would stay primary. With failback, a primary of lower priority is left to that. */
+    private static List<Instance> targets(PoolMembers pool) {
+        if (!pool.pool().getSettings().getFailback()) {
+            return pool.candidates();
+        }
+        List<Instance> preferred = PoolMembers.preferred(
+                pool.instances().stream().filter(PoolMembers::isEligible).toList());
+        return pool.primary().filter(preferred::contains).isPresent()
+                ? pool.candidates().stream().filter(preferred::contains).toList()
+                : List.of();
+    }
+
+    private Optional<PoolStep> step(Placement placement, String host, Multiset<String> loads) {
+        PoolMembers pool = placement.pool();
+        PoolStep planned = PoolStep.of(pool.name(), StepResult.PLANNED, "");
+        String from = pool.pool().getPrimary().getInstanceId();
+        if (pool.successor().isPresent()) {
+            // It only waits, for example for a handover of an interrupted run.
+            return Optional.of(planned.withMove("", pool.successor().get(), label));
+        }
+        if (!host.equals(placement.choice().current())) {
+            return PoolMembers.best(targets(pool), label, host).map(to -> planned.withMove(from, to, label));
+        }
+        boolean shouldMove = PoolMembers.hosts(pool.candidates(), label).stream()
+                .anyMatch(other -> loads.count(host) - loads.count(other) > 1);
+        return shouldMove
+                ? Optional.of(PoolStep.of(pool.name(), StepResult.LEFT, placement.obstacle()))
+                : Optional.empty();
+    }
+
+    @Override
+    Optional<PoolStep> execute(PatientClient client, PoolStep step) {
+        Handovers handovers = new Handovers(client, step.pool());
+        Optional<PoolMembers> current = handovers.awaitEnd();
+        if (current.filter(pool -> stillApplies(step, pool)).isPresent()) {
+            current = handovers.switchOver(current.get(), step.to(), requestedBy(), comment());
+        }
+        return current.flatMap(PoolMembers::primary)
+                .filter(primary -> primary.getInstanceId().equals(step.to()))
+                .map(primary -> step.with(StepResult.DONE, ""));
+    }
+
+    private static boolean stillApplies(PoolStep step, PoolMembers pool) {
+        return pool.primary()
+                        .filter(primary -> primary.getInstanceId().equals(step.from()))
+                        .isPresent()
+                && obstacle(pool).isEmpty()
+                && pool.instance(step.to()).filter(targets(pool)::contains).isPresent();
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * Commands for many pools at once: drain, rebalance, apply and export.
+ *
+ * <p>They consist of the operations on single pools, and keep no state: a repeated run reads the pools again, and does
+ * what remains.
+ *
+ * <p><b>May import</b> {@code command}, {@code connection}, {@code text} and {@code pool}.
+ */
+@NullMarked
+package dev.coordinator.cli.fleet;
+
+import org.jspecify.annotations.NullMarked;

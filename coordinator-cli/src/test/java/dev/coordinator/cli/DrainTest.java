@@ -1,0 +1,204 @@
+package dev.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.rpc.Code;
+import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.v1.CordonRequest;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class DrainTest {
+
+    @RegisterExtension
+    final GoldenFiles golden = new GoldenFiles();
+
+    private final FakeNode node = new FakeNode();
+    private final FakePools pools = new FakePools(node);
+    private final CliRunner cli = new CliRunner().at(node);
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Result drain(String options) {
+        return cli.run(CliRunner.words("drain --label host=a --parallel 1", options));
+    }
+
+    @Test
+    void primariesHandOverBeforeTheCordonAndAreSpread() {
+        pools.add("billing", "a1", "a2", "b1", "c1");
+        pools.add("mail", "b1", "a1");
+        pools.add("orders", "a1", "c1");
+        pools.add("search", "b1", "c1");
+
+        golden.check(0, drain("--dry-run"));
+        golden.check(0, drain("--dry-run -o json"));
+        assertThat(pools.operations).isEmpty();
+        golden.check(0, drain("--comment kernel"));
+        golden.check(0, drain(""));
+
+        assertThat(pools.operations)
+                .containsExactly(
+                        "billing: switch to c1",
+                        "billing: cordon a1",
+                        "billing: cordon a2",
+                        "mail: cordon a1",
+                        "orders: switch to c1",
+                        "orders: cordon a1");
+        assertThat(node.requests(CordonRequest.class))
+                .allMatch(request -> request.getComment().equals("drain host=a: kernel") && !request.hasForMs());
+    }
+
+    @Test
+    void poolsThatCannotDoWithoutTheHostAreLeftUntouched() {
+        pools.add("alone", "a1", "a2");
+        pools.add("late", "a1", "b1");
+        pools.instance("late", "b1").setFresh(false);
+        pools.add("paused", "a1", "b1").setPaused(true);
+        pools.add("paused-elsewhere", "b1", "a1").setPaused(true);
+        pools.add("stubborn", "a1", "b1");
+        pools.stubborn.add("stubborn");
+        pools.add("theirs", "a1", "b1");
+        pools.before = operation -> {
+            if (operation.startsWith("theirs")) {
+                throw FakeNode.refusal(Code.PERMISSION_DENIED, "alice may not operate theirs");
+            }
+        };
+
+        assertThat(drain("--dry-run").status()).isEqualTo(1);
+        golden.check(1, drain(""));
+
+        assertThat(pools.operations).containsExactly("paused-elsewhere: cordon a1", "stubborn: switch to b1");
+    }
+
+    @Test
+    void cordonsWithAnotherReasonAreNeitherReplacedNorLifted() {
+        for (String pool : List.of("disk", "mail", "other-drain", "timed")) {
+            pools.add(pool, "b1", "a1");
+        }
+        pools.cordon("disk", "a1", "bad disk");
+        pools.cordon("other-drain", "a1", "drain host=ab");
+        pools.cordon("timed", "a1", "").setRemainingMs(600_000);
+
+        golden.check(1, drain(""));
+        pools.instance("mail", "a1").putLabels("host", "renamed");
+        golden.check(0, drain("--undo"));
+
+        assertThat(pools.operations).containsExactly("mail: cordon a1", "mail: uncordon a1");
+    }
+
+    @Test
+    void aCordonIsTakenBackIfAnotherDrainTookTheLastCandidate() {
+        pools.add("orders", "b1", "a1");
+        pools.before = operation -> pools.cordon("orders", "b1", "drain host=b");
+
+        assertThat(drain("").status()).isEqualTo(1);
+
+        assertThat(pools.operations).containsExactly("orders: cordon a1", "orders: uncordon a1");
+    }
+
+    @Test
+    void changesDuringTheRunAreFollowed() {
+        pools.add("billing", "b1", "a1");
+        pools.add("orders", "b1", "a1");
+        pools.before = operation -> {
+            if (operation.startsWith("billing")) {
+                pools.grant("orders", "a1");
+                pools.add("added", "b1", "a1");
+            }
+        };
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(pools.operations)
+                .containsExactly("billing: cordon a1", "orders: switch to b1", "orders: cordon a1", "added: cordon a1");
+    }
+
+    @Test
+    void instancesThatAreDownAreCordonedAndThoseWithoutTheLabelComeLast() {
+        pools.add("idle", "a1", "b1").clearPrimary();
+        pools.instance("idle", "a1").setLive(false);
+        pools.instance("idle", "b1").setLive(false);
+        pools.add("orders", "a1", "b1", "c1", "x1");
+        pools.instance("orders", "c1").setPriority(1);
+        pools.instance("orders", "x1").clearLabels().setPriority(2);
+
+        golden.check(0, drain(""));
+
+        assertThat(pools.operations).containsExactly("idle: cordon a1", "orders: switch to c1", "orders: cordon a1");
+    }
+
+    @Test
+    void anUnconfirmedSwitchoverIsNotMadeTwice() {
+        pools.add("orders", "a1", "b1", "c1");
+        pools.before = operation -> {
+            pools.before = later -> {};
+            pools.grant("orders", "b1");
+            throw FakeNode.refusal(Code.UNAVAILABLE, "the leader has changed", FakeNode.reason("OUTCOME_UNKNOWN"));
+        };
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(pools.primaries()).containsExactly("b1");
+        assertThat(pools.instance("orders", "a1").hasCordon()).isTrue();
+    }
+
+    @Test
+    void anInterruptedRunIsFinishedByTheNext() {
+        pools.add("billing", "a1", "b1");
+        pools.add("orders", "a1", "b1");
+        pools.before = operation -> cli.pressCtrlC();
+
+        golden.check(1, drain("--timeout 1m"));
+        assertThat(pools.operations).containsExactly("billing: switch to b1");
+        pools.before = operation -> {};
+
+        assertThat(drain("").status()).isZero();
+        assertThat(pools.operations)
+                .containsExactly(
+                        "billing: switch to b1", "billing: cordon a1", "orders: switch to b1", "orders: cordon a1");
+    }
+
+    @Test
+    void aLastingOutageStopsTheRun() {
+        pools.add("billing", "b1", "a1");
+        pools.add("orders", "b1", "a1");
+        pools.before = operation -> {
+            throw FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER"));
+        };
+
+        assertThat(drain("--timeout 500ms").status()).isEqualTo(4);
+
+        assertThat(node.requests(CordonRequest.class))
+                .noneMatch(request -> request.getPool().equals("orders"));
+    }
+
+    @Test
+    void onATerminalItAsksFirst() {
+        pools.add("orders", "a1", "b1");
+        cli.withTerminal(80, false);
+
+        assertThat(drain("").status()).isEqualTo(1);
+        assertThat(pools.operations).isEmpty();
+        cli.typing("yes");
+        assertThat(drain("").status()).isZero();
+        assertThat(pools.primaries()).containsExactly("b1");
+    }
+
+    @Test
+    void aLabelThatMatchesNothingIsAnError() {
+        pools.add("orders", "a1", "b1");
+
+        golden.check(3, cli.run("drain", "--label", "host=A"));
+        golden.check(3, cli.run("drain", "--label", "hots=a", "--undo"));
+        golden.check(3, drain("--prefix x"));
+        golden.check(2, cli.run("drain", "--label", "host="));
+        golden.check(2, cli.run("drain", "--label", "a"));
+        assertThat(drain("--comment " + "x".repeat(250)).status()).isEqualTo(2);
+        assertThat(pools.operations).isEmpty();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.coordinator.cli;
+
+import com.google.rpc.Code;
+import dev.coordinator.v1.Change;
+import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.CordonResponse;
+import dev.coordinator.v1.GetHistoryResponse;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.GetPoolResponse;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.ListInstancesResponse;
+import dev.coordinator.v1.ListPoolsRequest;
+import dev.coordinator.v1.ListPoolsResponse;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolOperationsServiceGrpc;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.Suspension;
+import dev.coordinator.v1.SwitchOverResponse;
+import dev.coordinator.v1.UncordonResponse;
+import io.grpc.MethodDescriptor;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Pools of a fake node that follow switchovers and cordons. Instance {@code a1} has the label {@code host=a}. */
+final class FakePools {
+
+    private static final int PAGE_SIZE = 2;
+
+    private final TreeMap<String, Pool.Builder> pools = new TreeMap<>();
+    private final Map<String, Map<String, Instance.Builder>> instances = new HashMap<>();
+
+    /** The operations so far, such as {@code orders: cordon a1}. */
+    final List<String> operations = new CopyOnWriteArrayList<>();
+
+    /** Runs before each operation, and may change the pools or throw a rejection. */
+    volatile Consumer<String> before = operation -> {};
+
+    /** Pools whose handovers are cancelled. */
+    final Set<String> stubborn = ConcurrentHashMap.newKeySet();
+
+    FakePools(FakeNode node) {
+        serve(node, PoolServiceGrpc.getListPoolsMethod(), this::page);
+        serve(node, PoolServiceGrpc.getGetPoolMethod(), this::read);
+        serve(node, PoolServiceGrpc.getListInstancesMethod(), request -> {
+            ListInstancesResponse.Builder response = ListInstancesResponse.newBuilder();
+            instancesOf(request.getPool()).values().forEach(response::addInstances);
+            return response.build();
+        });
+        serve(
+                node,
+                PoolServiceGrpc.getGetHistoryMethod(),
+                request -> GetHistoryResponse.newBuilder()
+                        .addChanges(Change.newBuilder()
+                                .setKind(ChangeKind.CHANGE_KIND_DRAIN_CALLED_OFF)
+                                .setText("a1 stays primary: it did not stop in time"))
+                        .build());
+        serve(node, PoolOperationsServiceGrpc.getSwitchOverMethod(), request -> {
+            record(request.getPool() + ": switch to " + request.getTo());
+            if (pool(request.getPool()).getPrimary().getInstanceId().equals(request.getTo())) {
+                throw FakeNode.refusal(Code.FAILED_PRECONDITION, "is primary");
+            }
+            pool(request.getPool()).setState(PoolState.POOL_STATE_DRAINING).setTarget(request.getTo());
+            return SwitchOverResponse.getDefaultInstance();
+        });
+        serve(node, PoolOperationsServiceGrpc.getCordonMethod(), request -> {
+            record(request.getPool() + ": cordon " + request.getInstanceId());
+            cordon(request.getPool(), request.getInstanceId(), request.getComment());
+            return CordonResponse.getDefaultInstance();
+        });
+        serve(node, PoolOperationsServiceGrpc.getUncordonMethod(), request -> {
+            record(request.getPool() + ": uncordon " + request.getInstanceId());
+            instance(request.getPool(), request.getInstanceId()).clearCordon();
+            return UncordonResponse.getDefaultInstance();
+        });
+    }
+
+    private <Q, A> void serve(FakeNode node, MethodDescriptor<Q, A> method, Function<Q, A> answer) {
+        node.answers(method, request -> {
+            synchronized (this) {
+                return answer.apply(request);
+            }
+        });
+    }
+
+    private void record(String operation) {
+        before.accept(operation);
+        operations.add(operation);
+    }
+
+    private ListPoolsResponse page(ListPoolsRequest request) {
+        ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder();
+        pools.tailMap(request.getPageToken(), false).values().stream()
+                .filter(pool -> pool.getName().startsWith(request.getPrefix()))
+                .limit(PAGE_SIZE)
+                .forEach(page::addPools);
+        return page.setNextPageToken(
+                        page.getPoolsCount() < PAGE_SIZE
+                                ? ""
+                                : page.getPools(PAGE_SIZE - 1).getName())
+                .build();
+    }
+
+    /** A handover ends after it was seen once. */
+    private GetPoolResponse read(GetPoolRequest request) {
+        Pool.Builder pool = pool(request.getPool());
+        GetPoolResponse response = GetPoolResponse.newBuilder().setPool(pool).build();
+        if (!pool.getTarget().isEmpty() && !stubborn.contains(pool.getName())) {
+            grant(pool.getName(), pool.getTarget());
+        }
+        pool.setState(PoolState.POOL_STATE_HELD).clearTarget();
+        return response;
+    }
+
+    /** Adds a pool whose first instance is primary. */
+    Pool.Builder add(String name, String... ids) {
+        pools.put(
+                name,
+                Pool.newBuilder()
+                        .setName(name)
+                        .setState(PoolState.POOL_STATE_HELD)
+                        .setSettings(Samples.SETTINGS));
+        instances.put(name, new TreeMap<>());
+        for (String id : ids) {
+            instancesOf(name)
+                    .put(
+                            id,
+                            Instance.newBuilder()
+                                    .setInstanceId(id)
+                                    .setLive(true)
+                                    .setFresh(true)
+                                    .setElectable(true)
+                                    .putLabels("host", id.substring(0, 1)));
+        }
+        grant(name, ids[0]);
+        return pool(name);
+    }
+
+    void grant(String name, String id) {
+        Pool.Builder pool = pool(name);
+        pool.setPrimary(Primary.newBuilder()
+                .setInstanceId(id)
+                .setEpoch(pool.getPrimary().getEpoch() + 1));
+    }
+
+    Suspension.Builder cordon(String pool, String id, String comment) {
+        return instance(pool, id).getCordonBuilder().setActor("bob").setComment(comment);
+    }
+
+    Pool.Builder pool(String name) {
+        return Optional.ofNullable(pools.get(name)).orElseThrow(() -> FakeNode.refusal(Code.NOT_FOUND, "no pool"));
+    }
+
+    Instance.Builder instance(String pool, String id) {
+        return Objects.requireNonNull(instancesOf(pool).get(id));
+    }
+
+    private Map<String, Instance.Builder> instancesOf(String pool) {
+        return Objects.requireNonNull(instances.get(pool));
+    }
+
+    /** The primary of each pool, by the names of the pools. */
+    synchronized List<String> primaries() {
+        return pools.values().stream()
+                .map(pool -> pool.getPrimary().getInstanceId())
+                .toList();
+    }
+}

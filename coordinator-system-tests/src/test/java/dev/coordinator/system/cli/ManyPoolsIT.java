@@ -1,0 +1,225 @@
+package dev.coordinator.system.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.gson.JsonArray;
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.StandbyReason;
+import dev.coordinator.system.harness.ClusterCli;
+import dev.coordinator.system.harness.ClusterFixture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** 64 pools on 8 hosts, with three real nodes. Each host is a Java client, and each pool is on four of them. */
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class ManyPoolsIT {
+
+    private static final int POOLS = 64;
+    private static final int HOSTS = 8;
+
+    @TempDir
+    private Path folder;
+
+    private final List<Coordinator> clients = new ArrayList<>();
+
+    /** The host on which each pool works now, as the applications see it. */
+    private final Map<String, String> working = new ConcurrentHashMap<>();
+
+    private final List<String> overlaps = new CopyOnWriteArrayList<>();
+    private final AtomicInteger stops = new AtomicInteger();
+
+    /** Primaries don't finish stopping until this is complete. */
+    private volatile CompletableFuture<Void> mayStop = CompletableFuture.completedFuture(null);
+
+    private ClusterFixture cluster;
+    private ClusterCli cli;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new ClusterFixture(folder, 3);
+        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        await().atMost(ClusterFixture.PATIENCE).until(() -> cli.run("pools").status() == 0);
+    }
+
+    @AfterEach
+    void stop() {
+        mayStop.complete(null);
+        clients.forEach(Coordinator::close);
+        cluster.close();
+    }
+
+    @Test
+    void primariesAreEvenedOutAndLeaveADrainedHostWithoutOverlap() throws Exception {
+        appliesAFileThatTheExportRepeats();
+        startsOneHostAfterAnother();
+        finishesAnInterruptedRebalance();
+        drainsWhileTheLeaderDies();
+        undoesOnlyItsOwnCordons();
+
+        assertThat(overlaps).isEmpty();
+    }
+
+    private void appliesAFileThatTheExportRepeats() throws IOException {
+        String text = IntStream.range(0, POOLS)
+                .mapToObj(pool -> "  " + name(pool) + ":\n    lease_ttl: 5m\n    drain_timeout: 4m\n")
+                .collect(Collectors.joining("", "pools:\n", ""));
+        Path file = Files.writeString(folder.resolve("pools.yaml"), text + "  wrong:\n    lease_ttl: 1s\n");
+        ClusterCli.Result rejected = cli.run("apply", "-f", file.toString(), "--timeout", "30s");
+        assertThat(rejected.status()).isEqualTo(2);
+        assertThat(rejected.err()).contains("pools.yaml:195:5: wrong.lease_ttl: at least 3 times check_in_interval");
+        assertThat(run("export")).isEqualTo("pools: {}\n");
+
+        run("apply", "-f", Files.writeString(file, text).toString());
+
+        try (Coordinator client = Coordinator.connect(cluster.nodes().endpoints())) {
+            Membership stating = client.join(Member.of("stated", "app").leaseTtl(Duration.ofMinutes(7)));
+            await().atMost(ClusterFixture.PATIENCE).until(stating::isRegistered);
+            assertThat(run("pool", "stated", "-o", "json")).contains("\"420000\"");
+            assertThat(run("export")).isEqualTo(text);
+        }
+        assertThat(steps("apply", "-f", file.toString())).isEmpty();
+    }
+
+    private void startsOneHostAfterAnother() {
+        Random random = new Random(1);
+        List<List<Integer>> hostsOfPools = Stream.generate(
+                        () -> random.ints(0, HOSTS).distinct().limit(4).boxed().toList())
+                .limit(POOLS)
+                .toList();
+        for (int host = 0; host < HOSTS; host++) {
+            Coordinator client = Coordinator.connect(cluster.nodes().endpoints());
+            clients.add(client);
+            List<Membership> joined = new ArrayList<>();
+            for (int pool = 0; pool < POOLS; pool++) {
+                if (hostsOfPools.get(pool).contains(host)) {
+                    Member member = Member.of(name(pool), "h" + host).label("host", "h" + host);
+                    joined.add(client.join(member, new Work(member)));
+                }
+            }
+            await().atMost(ClusterFixture.PATIENCE).until(() -> joined.stream().allMatch(Membership::isRegistered));
+        }
+        assertThat(primaries().count("h0")).isGreaterThan(20);
+    }
+
+    private void finishesAnInterruptedRebalance() throws Exception {
+        int planned = steps("rebalance", "--by", "host", "--dry-run").size();
+        mayStop = new CompletableFuture<>();
+        Process first = cluster.start("rebalance.log", "rebalance", "--by", "host", "--timeout", "30s");
+        await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() >= 4);
+        first.destroy();
+        assertThat(first.waitFor()).isEqualTo(143);
+        assertThat(stops).as("a few pools at a time").hasValue(4);
+        mayStop.complete(null);
+
+        run("rebalance", "--by", "host");
+
+        assertThat(primaries().entrySet()).hasSize(HOSTS).allMatch(host -> host.getCount() == 8);
+        assertThat(stops).as("no pool moves twice").hasValue(planned);
+        assertThat(steps("rebalance", "--by", "host")).isEmpty();
+    }
+
+    private void drainsWhileTheLeaderDies() throws Exception {
+        int before = stops.get();
+        mayStop = new CompletableFuture<>();
+        CompletableFuture<String> drain = CompletableFuture.supplyAsync(
+                () -> run("drain", "--label", "host=h0"), task -> new Thread(task, "drain").start());
+        await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() > before);
+        String leader = await().atMost(ClusterFixture.PATIENCE)
+                .until(() -> cli.run("status", "-o", "json").out(), status -> status.contains("\"leaderId\": \"n"));
+        cluster.nodes().kill(Integer.parseInt(leader.replaceFirst("(?s).*?\"leaderId\": \"n(\\d)\".*", "$1")));
+        mayStop.complete(null);
+        drain.get();
+
+        assertThat(primaries()).doesNotContain("h0");
+        run("rebalance", "--by", "host");
+        assertThat(primaries().entrySet())
+                .hasSize(HOSTS - 1)
+                .allMatch(host -> host.getCount() == 9 || host.getCount() == 10);
+    }
+
+    private void undoesOnlyItsOwnCordons() {
+        String pool = steps("drain", "--label", "host=h0", "--undo", "--dry-run")
+                .get(0)
+                .getAsJsonObject()
+                .get("pool")
+                .getAsString();
+        run("cordon", pool, "h0", "--comment", "bad disk");
+
+        run("drain", "--label", "host=h0", "--undo");
+        run("rebalance", "--by", "host");
+
+        assertThat(primaries().entrySet()).hasSize(HOSTS).allMatch(host -> host.getCount() == 8);
+        assertThat(run("instances", pool, "-o", "json")).contains("bad disk");
+    }
+
+    private static String name(int pool) {
+        return "shard-%02d".formatted(pool);
+    }
+
+    private String run(String... command) {
+        return cli.runOk(
+                Stream.concat(Stream.of("--timeout", "30s"), Stream.of(command)).toArray(String[]::new));
+    }
+
+    private JsonArray steps(String... command) {
+        return ClusterCli.parseJson(run(Stream.concat(Stream.of("-o", "json"), Stream.of(command))
+                        .toArray(String[]::new)))
+                .getAsJsonArray("pools");
+    }
+
+    /** The hosts of all primaries, once each pool works. */
+    private Multiset<String> primaries() {
+        await().atMost(ClusterFixture.PATIENCE).until(() -> working.size() == POOLS);
+        return HashMultiset.create(working.values());
+    }
+
+    private final class Work implements PrimaryListener {
+
+        private final Member member;
+
+        Work(Member member) {
+            this.member = member;
+        }
+
+        @Override
+        public void onPrimary(Epoch epoch) {
+            String other = working.put(member.pool(), member.instanceId());
+            if (other != null) {
+                overlaps.add(member + " starts while " + other + " works");
+            }
+        }
+
+        @Override
+        public void onStandby(StandbyReason reason) {
+            stops.incrementAndGet();
+            mayStop.join();
+            working.remove(member.pool(), member.instanceId());
+        }
+    }
+}
