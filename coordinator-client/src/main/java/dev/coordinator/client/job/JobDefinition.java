@@ -1,0 +1,36 @@
+package dev.coordinator.client.job;
+
+import java.time.Duration;
+import java.util.regex.Pattern;
+
+/**
+ * A job as the application declares it.
+ *
+ * @param catchUp how long after its due time a run may still start
+ * @param repeatsInterrupted whether an interrupted run is started again; otherwise it is only reported
+ */
+public record JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
+
+    public static final Duration DEFAULT_CATCH_UP = Duration.ofDays(1);
+    public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
+    public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
+
+    /**
+     * Returns the name if it is valid.
+     *
+     * @throws IllegalArgumentException otherwise
+     */
+    public static String checkName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of a job must be 1 to 64 of [A-Za-z0-9._:-], was '" + name + "'");
+        }
+        return name;
+    }
+
+    String checkpoint() {
+        return "job/" + name;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.coordinator.client.job;
+
+import dev.coordinator.client.job.JobRecord.LastRun;
+import dev.coordinator.client.job.JobRecord.RunResult;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * One decision about a job, by a primary that doesn't run it at the moment. Pure.
+ *
+ * <p>Invariants, whatever the clocks do: A due time starts only if it is not in {@link UsedTimes}, and is added with its
+ * start; only an interrupted run is repeated. {@link JobRecord#next} passes a due time only if that is started or
+ * counted as missed.
+ */
+final class JobPlanner {
+
+    /** A run that kills its process must not kill one primary after the other without end. */
+    static final int MAX_REPEATS = 2;
+
+    /** Missed due times are counted one by one, up to this number at once. */
+    static final int MAX_COUNTED = 10_000;
+
+    /**
+     * Epochs rise by more than this only in a restore. The flag of the checkpoints is not enough: the first write of
+     * another job clears it.
+     */
+    private static final long RESTORE_STEP = 1L << 32;
+
+    private final JobDefinition job;
+    private final JobSchedule schedule;
+    private final long now;
+    private final List<String> reports = new ArrayList<>();
+
+    private JobPlanner(JobDefinition job, long now) {
+        this.job = job;
+        this.schedule = job.schedule();
+        this.now = now;
+    }
+
+    /**
+     * Record to commit. If its run is {@code RUNNING}, that run starts after the commit.
+     *
+     * @param reports warnings to log after the commit
+     */
+    record JobStep(JobRecord record, List<String> reports) {}
+
+    /** Returns what to commit; empty if the job only has to wait. */
+    static Optional<JobStep> plan(JobDefinition job, Optional<String> stored, boolean mayBeOld, long epoch, long now) {
+        JobPlanner planner = new JobPlanner(job, now);
+        Optional<JobRecord> before = stored.flatMap(JobRecord::parse);
+        if (before.isEmpty()) {
+            return Optional.of(new JobStep(planner.first(stored).withEpoch(epoch), planner.reports));
+        }
+        JobRecord old = before.get();
+        boolean restored =
+                old.epoch() != epoch && (mayBeOld || (old.epoch() > 0 && epoch - old.epoch() > RESTORE_STEP));
+        JobRecord record = planner.advance(old, restored);
+        return record.equals(old) && !restored
+                ? Optional.empty()
+                : Optional.of(new JobStep(record.withEpoch(epoch), planner.reports));
+    }
+
+    /** Returns the record after the end of its run. */
+    static JobRecord finish(JobDefinition job, JobRecord started, boolean succeeded, long now) {
+        LastRun run = started.run();
+        JobRecord record = started.withRun(run.due(), succeeded ? RunResult.OK : RunResult.FAILED, run.repeats());
+        return job.schedule() instanceof JobSchedule.FixedDelay
+                ? record.withNext(record.used().firstOpenAfter(now, job.schedule()))
+                : record;
+    }
+
+    /** Nothing is made up without a record: a damaged one may have been that of a finished run. */
+    private JobRecord first(Optional<String> damaged) {
+        damaged.ifPresent(text -> reports.add("its record was unreadable and is replaced; runs may have been missed"));
+        boolean startsNow = damaged.isEmpty() && schedule instanceof JobSchedule.FixedDelay;
+        return JobRecord.waitingFor(startsNow ? now : schedule.after(now));
+    }
+
+    private JobRecord advance(JobRecord old, boolean restored) {
+        LastRun run = old.run();
+        // Another client, or a person, may have written the record without the used times.
+        JobRecord record = run.result() == RunResult.NONE || old.used().contains(run.due())
+                ? old
+                : old.withUsed(run.due(), run.due(), schedule);
+        if (run.result() == RunResult.RUNNING) {
+            if (job.repeatsInterrupted() && !restored && run.repeats() < MAX_REPEATS && isInTime(run.due())) {
+                reports.add("the run for " + text(run.due()) + " was interrupted, and starts again");
+                return record.withRun(run.due(), RunResult.RUNNING, run.repeats() + 1);
+            }
+            reports.add("the run for " + text(run.due()) + " was interrupted, and is not repeated");
+            record = record.withRun(run.due(), RunResult.INTERRUPTED, run.repeats())
+                    .withTallies(record.missed(), record.interrupted().plus(1, now));
+        }
+        if (record.used().contains(record.next())) {
+            record = record.withNext(record.used().firstOpenAfter(record.next(), schedule));
+        }
+        return record.next() <= now ? catchUp(record, restored) : realign(record);
+    }
+
+    /** Starts the latest due time, and counts the earlier ones as missed. */
+    private JobRecord catchUp(JobRecord record, boolean restored) {
+        UsedTimes used = record.used();
+        List<Long> passed = new ArrayList<>();
+        long due = record.next();
+        while (due <= now && passed.size() <= MAX_COUNTED) {
+            passed.add(due);
+            due = used.firstOpenAfter(due, schedule);
+        }
+        boolean isComplete = due > now;
+        OptionalLong latest = isComplete ? OptionalLong.of(passed.get(passed.size() - 1)) : latestInTime(used);
+        boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
+        int missed = passed.size() - (starts || !isComplete ? 1 : 0);
+        if (missed > 0) {
+            reports.add(describeMissed(passed.subList(0, missed), isComplete)
+                    + (restored ? ", unless the restored backup is too old to show that it ran" : ""));
+        }
+        JobRecord counted = record.withNext(used.firstOpenAfter(now, schedule))
+                .withTallies(record.missed().plus(missed, now), record.interrupted());
+        if (starts) {
+            long start = latest.getAsLong();
+            return counted.withUsed(start, start, schedule).withRun(start, RunResult.RUNNING, 0);
+        }
+        return restored ? counted.withUsed(record.next(), now, schedule) : counted;
+    }
+
+    /** Corrects the next due time after a change of the schedule, or after a primary whose clock was ahead. */
+    private JobRecord realign(JobRecord record) {
+        long next = record.used().firstOpenAfter(now, schedule);
+        if (schedule instanceof JobSchedule.FixedDelay) {
+            next = Math.min(next, record.next());
+        } else if (record.missed().at() > now) {
+            next = latestInTime(record.used()).orElse(next); // That clock skipped it before its time.
+        }
+        return record.withNext(next)
+                .withTallies(
+                        record.missed().noLaterThan(now), record.interrupted().noLaterThan(now));
+    }
+
+    /** Returns the latest due time, if it may still start. Bisects, because a schedule only looks forward. */
+    private OptionalLong latestInTime(UsedTimes used) {
+        long before = now - job.catchUp().toSeconds() - 1;
+        long notBefore = now;
+        while (notBefore - before > 1) {
+            long middle = (before + notBefore) / 2;
+            if (schedule.after(middle) <= now) {
+                before = middle;
+            } else {
+                notBefore = middle;
+            }
+        }
+        long latest = schedule.after(before);
+        return latest <= now && !used.contains(latest) ? OptionalLong.of(latest) : OptionalLong.empty();
+    }
+
+    private boolean isInTime(long due) {
+        return now - due <= job.catchUp().toSeconds();
+    }
+
+    private String describeMissed(List<Long> missed, boolean isComplete) {
+        String first = text(missed.get(0));
+        if (!isComplete) {
+            return "missed more than " + missed.size() + " runs from " + first + " to " + text(now);
+        }
+        return missed.size() == 1
+                ? "missed the run for " + first
+                : "missed " + missed.size() + " runs from " + first + " to " + text(missed.get(missed.size() - 1));
+    }
+
+    private static String text(long seconds) {
+        return Instant.ofEpochSecond(seconds).toString();
+    }
+}

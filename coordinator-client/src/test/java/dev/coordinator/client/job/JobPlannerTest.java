@@ -1,0 +1,300 @@
+package dev.coordinator.client.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.client.job.JobPlanner.JobStep;
+import dev.coordinator.client.job.JobRecord.RunResult;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Unless a test says otherwise, the job is due every hour, and may start a day late. */
+final class JobPlannerTest {
+
+    private static final long HOUR = 3_600;
+    private static final long DAY = 24 * HOUR;
+    private static final long YEAR = 365 * DAY;
+    private static final long START = 20_000 * DAY;
+
+    private JobDefinition job = job(every(HOUR), DAY, false);
+    private Optional<String> stored = Optional.empty();
+    private boolean mayBeOld;
+    private long epoch = 1;
+    private final List<String> reports = new ArrayList<>();
+
+    @Test
+    void firstRunIsTheNextDueTime() {
+        assertThat(runAt(START + 10)).isEmpty();
+        assertThat(stored).contains("{\"next\":" + (START + HOUR) + ",\"epoch\":1,\"used\":[]}");
+        assertThat(runAt(START + HOUR - 1)).isEmpty();
+        assertThat(runAt(START + HOUR)).containsExactly(START + HOUR);
+        assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void onlyTheLatestMissedRunIsMadeUp() {
+        runAt(START);
+        assertThat(runAt(START + 3 * HOUR + 5)).containsExactly(START + 3 * HOUR);
+        assertThat(record().missed().count()).isEqualTo(2);
+        assertThat(reports).containsExactly("missed 2 runs from 2024-10-04T01:00:00Z to 2024-10-04T02:00:00Z");
+    }
+
+    @Test
+    void runStartsOnlyWithinItsWindow() {
+        job = job(every(HOUR), 60, false);
+        runAt(START);
+        assertThat(runAt(START + HOUR + 60)).containsExactly(START + HOUR);
+        assertThat(runAt(START + 2 * HOUR + 61)).isEmpty();
+        assertThat(reports).containsExactly("missed the run for 2024-10-04T02:00:00Z");
+        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
+    }
+
+    @Test
+    void interruptedRunIsReported() {
+        runAt(START);
+        startAt(START + HOUR);
+        assertThat(runAt(START + HOUR + 5)).isEmpty();
+        assertThat(record().run().result()).isEqualTo(RunResult.INTERRUPTED);
+        assertThat(record().interrupted().count()).isEqualTo(1);
+        assertThat(reports).singleElement().asString().endsWith("is not repeated");
+    }
+
+    @Test
+    void interruptedRunIsRepeatedTwiceIfTheJobAsksForIt() {
+        job = job(every(HOUR), DAY, true);
+        runAt(START);
+        for (int start = 0; start < 3; start++) {
+            assertThat(startAt(START + HOUR + start)).contains(START + HOUR);
+        }
+        assertThat(startAt(START + HOUR + 5)).isEmpty();
+        assertThat(record().interrupted().count()).isEqualTo(1);
+    }
+
+    @Test
+    void failedRunIsFinished() {
+        job = job(every(HOUR), DAY, true);
+        runAt(START);
+        startAt(START + HOUR);
+        finishAt(START + HOUR + 1, false);
+        assertThat(runAt(START + HOUR + 2)).isEmpty();
+        assertThat(record().run().result()).isEqualTo(RunResult.FAILED);
+    }
+
+    @Test
+    void changedScheduleAppliesFromNowAndTheOwedRunIsKept() {
+        runAt(START);
+        job = job(every(60), DAY, false);
+        assertThat(runAt(START + 90)).isEmpty();
+        assertThat(runAt(START + 120)).containsExactly(START + 120);
+        job = job(every(DAY), DAY, false);
+        assertThat(runAt(START + 200)).containsExactly(START + 180);
+        assertThat(record().next()).isEqualTo(START + DAY);
+        assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void clockThatJumpsAYearAheadAndBackSuppressesNoRun() {
+        job = job(every(60), DAY, false);
+        runAt(START);
+        runAt(START + 60);
+        assertThat(runAt(START + YEAR + 1)).containsExactly(START + YEAR);
+        assertThat(reports).singleElement().asString().startsWith("missed more than 10000 runs");
+
+        assertThat(runAt(START + 130)).containsExactly(START + 120);
+        assertThat(runAt(START + 180)).containsExactly(START + 180);
+        assertThat(record().missed().at()).isEqualTo(START + 130);
+        runAt(START + YEAR - 60);
+        assertThat(runAt(START + YEAR)).as("this one has finished").isEmpty();
+        assertThat(runAt(START + YEAR + 60)).containsExactly(START + YEAR + 60);
+    }
+
+    @Test
+    void fixedDelayCountsFromTheEndAlsoAfterAJumpOfTheClock() {
+        job = job(new JobSchedule.FixedDelay(Duration.ofHours(1)), DAY, false);
+        startAt(START);
+        assertThat(startAt(START)).contains(START);
+        finishAt(START + 100, true);
+        assertThat(runAt(START + HOUR + 99)).isEmpty();
+        assertThat(runAt(START + HOUR + 100)).containsExactly(START + HOUR + 100);
+
+        assertThat(runAt(START + YEAR)).hasSize(1);
+        assertThat(runAt(START + 2 * HOUR)).isEmpty();
+        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterARestoreNothingIsMadeUpOrRepeated(boolean flagIsStillSet) {
+        job = job(every(HOUR), DAY, true);
+        runAt(START);
+        startAt(START + HOUR);
+        mayBeOld = flagIsStillSet;
+        epoch = flagIsStillSet ? 2 : START * 1_000_000;
+
+        assertThat(runAt(START + 5 * HOUR + 10)).isEmpty();
+        assertThat(record().missed().count()).isEqualTo(4);
+        assertThat(record().interrupted().count()).isEqualTo(1);
+        assertThat(runAt(START + 4 * HOUR)).as("a slower clock").isEmpty();
+        assertThat(runAt(START + 6 * HOUR)).containsExactly(START + 6 * HOUR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x",
+                "[]",
+                "null",
+                "{}",
+                "{\"next\":",
+                "{\"next\":null}",
+                "{\"next\":-1}",
+                "{\"next\":1.5}",
+                "{\"next\":1728000000000}",
+                "{\"next\":1e99999}",
+                "{\"next\":[]}",
+                "{\"next\":1,\"result\":\"ok\"}",
+                "{\"next\":1,\"due\":1,\"result\":\"x\"}",
+                "{\"next\":1,\"result\":{}}",
+                "{\"next\":1,\"used\":[[2,1]]}",
+                "{\"next\":1,\"used\":[[1]]}",
+                "{\"next\":1,\"used\":[[5,6],[1,2]]}",
+                "{\"next\":1,\"used\":1}"
+            })
+    void damagedRecordIsReportedAndReplaced(String text) {
+        stored = Optional.of(text);
+        assertThat(runAt(START + 10)).isEmpty();
+        assertThat(reports).singleElement().asString().contains("unreadable");
+        assertThat(runAt(START + HOUR)).containsExactly(START + HOUR);
+    }
+
+    @Test
+    void recordOfAnotherWriterNeedsFewFields() {
+        stored =
+                Optional.of("{ \"next\": %d, \"due\": %d, \"result\": \"ok\", \"note\": 1 }\n".formatted(START, START));
+        assertThat(runAt(START + 10)).isEmpty();
+        stored = Optional.of("{\"next\": %d}".formatted(START + 20));
+        assertThat(runAt(START + 21)).containsExactly(START + 20);
+    }
+
+    /** Clocks jump anywhere, and runs are interrupted. */
+    @Test
+    void withAnyClocksNoFinishedRunStartsAgainAndEachPassedTimeIsStartedOrCounted() {
+        for (int seed = 0; seed < 50; seed++) {
+            Random random = new Random(seed);
+            job = job(every(10), 1 + random.nextInt(100), random.nextBoolean());
+            stored = Optional.empty();
+            startAt(START);
+            Set<Long> started = new HashSet<>();
+            Set<Long> finished = new HashSet<>();
+            Set<Long> counted = new HashSet<>();
+            long time = START;
+            long error = 0;
+            for (int step = 0; step < 200; step++) {
+                time += random.nextInt(25);
+                error = random.nextInt(6) > 0 ? error : random.nextInt(3) * (random.nextInt(2_000) - 500L);
+                JobRecord before = record();
+                Optional<Long> due = startAt(time + error);
+                List<Long> skipped = LongStream.iterate(before.next(), t -> t < record().next(), t -> t + 10)
+                        .filter(t -> !before.used().contains(t) && !due.equals(Optional.of(t)))
+                        .boxed()
+                        .toList();
+                assertThat(record().missed().count() - before.missed().count())
+                        .as("seed %d", seed)
+                        .isEqualTo(skipped.size());
+                counted.addAll(skipped);
+                if (due.isPresent()) {
+                    assertThat(finished).as("seed %d", seed).doesNotContain(due.get());
+                    assertThat(started.add(due.get()) || job.repeatsInterrupted())
+                            .as("seed %d", seed)
+                            .isTrue();
+                    if (random.nextInt(4) > 0) {
+                        finishAt(time + error, random.nextBoolean());
+                        finished.add(due.get());
+                    }
+                }
+                assertThat(stored.orElseThrow().length()).isLessThan(300);
+            }
+            assertThat(LongStream.iterate(START + 10, t -> t < record().next(), t -> t + 10))
+                    .as("seed %d", seed)
+                    .allMatch(t -> started.contains(t) || counted.contains(t));
+        }
+    }
+
+    /** The wrong clock also misses runs, whose gaps compete with that of the jump. */
+    @Test
+    void afterAJumpEachDueTimeRunsThatTheWrongClockHasNotReached() {
+        for (int seed = 0; seed < 50; seed++) {
+            Random random = new Random(seed);
+            job = job(every(10), DAY, false);
+            stored = Optional.empty();
+            long time = START;
+            for (int jump = 0; jump < 2; jump++) {
+                for (int step = 0; step < 10; step++) {
+                    time += random.nextInt(50);
+                    runAt(time);
+                }
+                long error = (jump == 0 ? 20_000L : 2_000L) + random.nextInt(5_000);
+                for (int step = 0; step < 10; step++) {
+                    time += random.nextInt(50);
+                    runAt(time + error);
+                }
+                runAt(time);
+                for (int step = 0; step < 20; step++) {
+                    time = time / 10 * 10 + 10;
+                    assertThat(runAt(time)).as("seed %d", seed).containsExactly(time);
+                }
+            }
+        }
+    }
+
+    private static JobSchedule every(long seconds) {
+        return new JobSchedule.LocalTimes(
+                local -> local.plusSeconds(seconds - local.toEpochSecond(ZoneOffset.UTC) % seconds), ZoneOffset.UTC);
+    }
+
+    private static JobDefinition job(JobSchedule schedule, long catchUpSeconds, boolean repeats) {
+        return new JobDefinition("report", schedule, Duration.ofSeconds(catchUpSeconds), repeats);
+    }
+
+    /** Follows the planner until it only waits. Returns the runs, which need no time. */
+    private List<Long> runAt(long now) {
+        List<Long> runs = new ArrayList<>();
+        for (int step = 0; step < 4; step++) {
+            startAt(now).ifPresent(due -> {
+                runs.add(due);
+                finishAt(now, true);
+            });
+        }
+        assertThat(JobPlanner.plan(job, stored, mayBeOld, epoch, now)).isEmpty();
+        return runs;
+    }
+
+    private Optional<Long> startAt(long now) {
+        Optional<JobStep> step = JobPlanner.plan(job, stored, mayBeOld, epoch, now);
+        step.ifPresent(next -> {
+            stored = Optional.of(next.record().toJson());
+            assertThat(record()).isEqualTo(next.record());
+            reports.addAll(next.reports());
+        });
+        return step.map(next -> next.record().run())
+                .filter(run -> run.result() == RunResult.RUNNING)
+                .map(JobRecord.LastRun::due);
+    }
+
+    private void finishAt(long now, boolean succeeded) {
+        stored = Optional.of(JobPlanner.finish(job, record(), succeeded, now).toJson());
+    }
+
+    private JobRecord record() {
+        return stored.flatMap(JobRecord::parse).orElseThrow();
+    }
+}
