@@ -1,9 +1,14 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.spring.MethodSettings.JobAttributes;
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -12,11 +17,15 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.TriggerTask;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+import org.springframework.util.StringValueResolver;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -41,21 +50,23 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
     }
 
-    /** Spring's processor, which schedules each {@link PrimaryOnly} method as a {@link ScheduledJob}. */
+    /** Spring's processor, which schedules each {@link PrimaryOnly} method as a {@link ScheduledJob} or a {@link RecordedJob}. */
     static final class Processor extends ScheduledAnnotationBeanPostProcessor {
 
-        private final ScheduledTaskRegistrar registrar;
+        private final JobRegistrar registrar;
         /** Spring doesn't pass the annotation on to {@link #createRunnable}, and a method can have several. */
         @SuppressWarnings("ThreadLocalUsage")
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
+        private final Map<String, ScheduledTask> recordedJobs = new ConcurrentHashMap<>();
         private Optional<BeanFactory> factory = Optional.empty();
+        private StringValueResolver resolver = text -> text;
 
         Processor() {
-            this(new ScheduledTaskRegistrar());
+            this(new JobRegistrar());
         }
 
-        private Processor(ScheduledTaskRegistrar registrar) {
+        private Processor(JobRegistrar registrar) {
             super(registrar);
             this.registrar = registrar;
         }
@@ -67,7 +78,18 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
 
         @Override
+        public void setEmbeddedValueResolver(StringValueResolver valueResolver) {
+            super.setEmbeddedValueResolver(valueResolver);
+            resolver = valueResolver;
+        }
+
+        @Override
         protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+            Optional<JobAttributes> recorded = recordedJob(method);
+            if (recorded.isPresent()) {
+                processRecorded(scheduled, method, bean, recorded.get());
+                return;
+            }
             isPeriodic.set(scheduled.fixedDelay() >= 0
                     || scheduled.fixedRate() >= 0
                     || !scheduled.fixedDelayString().isEmpty()
@@ -79,11 +101,47 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             }
         }
 
+        private void processRecorded(Scheduled scheduled, Method method, Object bean, JobAttributes job) {
+            String zone = resolver.resolveStringValue(scheduled.zone());
+            JobRegistrar.Diversion diversion = new JobRegistrar.Diversion(
+                    zone == null || zone.isEmpty()
+                            ? ZoneId.systemDefault()
+                            : StringUtils.parseTimeZoneString(zone).toZoneId(),
+                    (schedule, initialDelay) -> schedule(
+                            job.name(),
+                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule)),
+                            initialDelay));
+            registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
+        }
+
+        private @Nullable ScheduledTask schedule(String name, RecordedJob job, Duration initialDelay) {
+            ScheduledTask other = recordedJobs.get(name);
+            if (other != null && getScheduledTasks().contains(other)) {
+                throw new IllegalArgumentException("the job '" + name + "' exists already: " + other);
+            }
+            ScheduledTask task =
+                    registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond(initialDelay)));
+            if (task != null) {
+                recordedJobs.put(name, task);
+            }
+            return task;
+        }
+
+        private Optional<JobAttributes> recordedJob(Method method) {
+            return AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class)
+                    ? MethodSettings.of(method, factory.orElseThrow().getBean(Environment.class))
+                            .job()
+                    : Optional.empty();
+        }
+
         @Override
         protected Runnable createRunnable(Object bean, Method method, @Nullable String qualifier) {
-            if (!isJob(method)) {
-                return super.createRunnable(bean, method, qualifier);
-            }
+            return isJob(method) || recordedJob(method).isPresent()
+                    ? scheduledJob(bean, method, qualifier)
+                    : super.createRunnable(bean, method, qualifier);
+        }
+
+        private ScheduledJob scheduledJob(Object bean, Method method, @Nullable String qualifier) {
             BeanFactory beans = factory.orElseThrow();
             Object wrapper = beans.getBean(PrimaryOnlyPostProcessor.class)
                     .earlyWrapperOf(bean)
@@ -95,7 +153,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     invocable,
                     qualifier,
                     registrar,
-                    SingletonSupplier.of(() -> beans.getBean(JobPools.class).runsOf(method))::obtain,
+                    SingletonSupplier.of(() -> beans.getBean(JobPools.class).membershipOf(method))::obtain,
                     isPeriodic.get());
         }
 

@@ -62,8 +62,11 @@ final class JobPools implements SmartLifecycle {
             throw isRequest ? WebRequests.unavailable(e, method) : e;
         } finally {
             innermost.set(outer);
-            if (limit.isPresent() && limit.get().end() && !isNested) {
-                Thread.interrupted(); // The thread continues with other work.
+            if (limit.isPresent() && limit.get().end()) {
+                membership.runs().markInterrupted();
+                if (!isNested) {
+                    Thread.interrupted(); // The thread continues with other work.
+                }
             }
         }
     }
@@ -73,8 +76,8 @@ final class JobPools implements SmartLifecycle {
         return Objects.requireNonNullElse(innermost.get(), application.runs()).get();
     }
 
-    PrimaryRuns runsOf(Method method) {
-        return membership(settingsOf(method).pool()).runs();
+    ApplicationMembership membershipOf(Method method) {
+        return membership(settingsOf(method).pool());
     }
 
     private MethodSettings settingsOf(Method method) {

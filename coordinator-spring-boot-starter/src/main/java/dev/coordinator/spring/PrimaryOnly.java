@@ -49,4 +49,23 @@ public @interface PrimaryOnly {
      * ended. The lease isn't renewed meanwhile, and is released only after the method has ended.
      */
     String maxDuration() default "";
+
+    /**
+     * Name under which the runs of a {@code @Scheduled} method are recorded in the cluster: 1 to 64 characters of {@code
+     * [A-Za-z0-9._:-]}, unique in the application. For {@code cron} and {@code fixedDelay}. May contain placeholders.
+     * Default: runs are not recorded.
+     *
+     * <p>A new primary makes up the latest missed run, and never starts a finished one again. Each due run is done or
+     * reported. A parameter of type {@link java.time.Instant} receives the due time, for use as an idempotency key.
+     */
+    String job() default "";
+
+    /**
+     * How long after its due time a run of the {@link #job} may still start; from 1 s to 365 days. Default: {@code
+     * "24h"}. May contain placeholders.
+     */
+    String catchUp() default "";
+
+    /** Whether an interrupted run of the {@link #job} starts again, at most twice. Default: it is only reported. */
+    boolean repeatInterrupted() default false;
 }

@@ -38,6 +38,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
 /** Wraps beans with {@link PrimaryOnly} methods, and rejects methods for which the annotation could not work. */
@@ -116,10 +117,22 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     private void readSettings(Method method) {
         try {
-            MethodSettings.of(method, environment).pool().ifPresent(namedPools::add);
+            MethodSettings settings = MethodSettings.of(method, environment);
+            settings.pool().ifPresent(namedPools::add);
+            if (settings.job().isPresent() && hasOtherScheduling()) {
+                throw new IllegalArgumentException("the runs of a job can't be recorded, because another library has"
+                        + " replaced Spring's ScheduledAnnotationBeanPostProcessor");
+            }
         } catch (IllegalArgumentException e) {
             throw unusable(method, String.valueOf(e.getMessage()));
         }
+    }
+
+    private boolean hasOtherScheduling() {
+        return beans.filter(factory ->
+                        factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false).length
+                                > factory.getBeanNamesForType(EpochScheduling.Processor.class, false, false).length)
+                .isPresent();
     }
 
     /** Ahead of time, Spring passes the class of an existing proxy. That proxy will receive our advisor too. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -97,6 +98,29 @@ final class PrimaryRuns implements CurrentEpoch {
             current.remove();
             end(run.get());
         }
+    }
+
+    /** Runs an action as a run of the method, if this instance is primary. */
+    void runOnPrimary(Method method, Consumer<Epoch> action) {
+        begin(method).ifPresent(run -> {
+            try {
+                callIn(run.epoch, () -> action.accept(run.epoch));
+            } finally {
+                end(run);
+            }
+        });
+    }
+
+    /** Whether the run of this thread was interrupted, even if it has cleared the flag of the thread. */
+    synchronized boolean isInterrupted() {
+        return running.stream().anyMatch(run -> run.thread.equals(Thread.currentThread()) && run.interrupted);
+    }
+
+    /** Records that the run of this thread, if there is one, was interrupted for its maximum duration. */
+    synchronized void markInterrupted() {
+        running.stream()
+                .filter(run -> run.thread.equals(Thread.currentThread()))
+                .forEach(run -> run.interrupted = true);
     }
 
     /**

@@ -4,12 +4,14 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private static final Log LOG = LogFactory.getLog(ScheduledJob.class);
 
     private final ScheduledTaskRegistrar registrar;
-    private final Supplier<PrimaryRuns> runs;
+    private final Supplier<ApplicationMembership> pool;
     private final boolean catchesUp;
     private final Runnable onPrimary = this::scheduleCatchUp;
     /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
@@ -39,11 +41,11 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             Method method,
             @Nullable String qualifier,
             ScheduledTaskRegistrar registrar,
-            Supplier<PrimaryRuns> runs,
+            Supplier<ApplicationMembership> pool,
             boolean catchesUp) {
         super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
         this.registrar = registrar;
-        this.runs = runs;
+        this.pool = pool;
         this.catchesUp = catchesUp;
     }
 
@@ -55,11 +57,23 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private void runOrDefer() {
         if (catchesUp) {
             skipped = true; // Set first, because the instance can become primary right after the check.
-            if (runs.get().deferOnStandby(onPrimary)) {
+            if (pool().runs().deferOnStandby(onPrimary)) {
                 return;
             }
             skipped = false;
         }
+        invoke(Optional.empty());
+    }
+
+    ApplicationMembership pool() {
+        return pool.get();
+    }
+
+    /** Calls the method, with the due time if it is a recorded job. */
+    void invoke(Optional<Instant> due) {
+        Object[] arguments = Stream.of(getMethod().getParameterTypes())
+                .map(type -> due.filter(type::isInstance).orElse(null))
+                .toArray();
         ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
                 .observation(
                         null,
@@ -68,8 +82,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                         Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP))
                 // The wrapper of the bean replaces a null argument by the epoch.
                 .observe(() -> {
-                    ReflectionUtils.invokeMethod(
-                            getMethod(), getTarget(), new Object[getMethod().getParameterCount()]);
+                    ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments);
                 });
     }
 

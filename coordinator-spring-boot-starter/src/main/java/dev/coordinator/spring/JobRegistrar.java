@@ -1,0 +1,66 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.job.JobSchedule;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.CronExpression;
+
+/**
+ * Spring's registrar, which passes the schedule of a {@link RecordedJob} on instead of using it. So Spring resolves and
+ * checks the attributes of {@code @Scheduled}, as for any other method.
+ */
+final class JobRegistrar extends ScheduledTaskRegistrar {
+
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
+
+    /** @param target receives the schedule and the initial delay */
+    record Diversion(ZoneId zone, BiFunction<JobSchedule, Duration, @Nullable ScheduledTask> target) {}
+
+    /** Diverts what the action schedules on this thread. */
+    void divert(Diversion to, Runnable action) {
+        diversion.set(to);
+        try {
+            action.run();
+        } finally {
+            diversion.remove();
+        }
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
+        Diversion to = diversion.get();
+        if (to == null) {
+            return super.scheduleCronTask(task);
+        }
+        CronExpression cron = CronExpression.parse(task.getExpression());
+        if (cron.next(LocalDateTime.now(to.zone())) == null) {
+            throw new IllegalArgumentException("the job is never due: " + cron);
+        }
+        JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());
+        return to.target().apply(schedule, Duration.ZERO);
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
+        Diversion to = diversion.get();
+        if (to == null) {
+            return super.scheduleFixedDelayTask(task);
+        }
+        Duration delay = task.getIntervalDuration();
+        if (delay.toSeconds() < 1 || delay.toNanosPart() != 0 || delay.toDays() > 366) {
+            throw new IllegalArgumentException(
+                    "the fixedDelay of a job must be whole seconds, from 1 s to 366 days, was " + delay.toMillis()
+                            + " ms");
+        }
+        return to.target().apply(new JobSchedule.FixedDelay(delay), task.getInitialDelayDuration());
+    }
+}

@@ -1,0 +1,86 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.job.JobDefinition;
+import dev.coordinator.client.job.JobRunner;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+
+/**
+ * Task of a method with {@link PrimaryOnly#job}. Spring's scheduler calls it every second, and the record of the job
+ * decides whether the method runs.
+ */
+final class RecordedJob extends ScheduledMethodRunnable {
+
+    private static final Log LOG = LogFactory.getLog(RecordedJob.class);
+
+    private final ScheduledJob method;
+    private final JobRunner runner;
+    /** A scheduler with virtual threads calls this task again during a run. */
+    private final Lock turn = new ReentrantLock();
+
+    RecordedJob(ScheduledJob method, JobDefinition definition) {
+        super(method.getTarget(), method.getMethod(), method.getQualifier(), () -> ObservationRegistry.NOOP);
+        this.method = method;
+        this.runner = new JobRunner(definition, InstantSource.system(), LOG::warn);
+    }
+
+    /** Unlike Spring's triggers, it ignores earlier calls, so a clock that is set back doesn't delay it. */
+    static Trigger everySecond(Duration initialDelay) {
+        return context -> context.getClock()
+                .instant()
+                .plus(context.lastScheduledExecution() == null ? initialDelay : Duration.ZERO)
+                .truncatedTo(ChronoUnit.SECONDS)
+                .plusSeconds(1);
+    }
+
+    @Override
+    public void run() {
+        if (turn.tryLock()) {
+            try {
+                ApplicationMembership pool = method.pool();
+                pool.joined()
+                        .ifPresent(membership -> pool.runs()
+                                .runOnPrimary(getMethod(), epoch -> runIfDue(pool.runs(), membership, epoch)));
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    /** Both commits are part of the run, so the lease is released only after them. */
+    private void runIfDue(PrimaryRuns runs, Membership membership, Epoch epoch) {
+        runner.advance(membership, epoch).join();
+        Optional<Instant> due = runner.settle();
+        if (due.isEmpty()) {
+            return;
+        }
+        if (runs.isInterrupted()) {
+            runner.cancel(membership, epoch).join();
+            runner.settle();
+            return;
+        }
+        boolean succeeded = false;
+        try {
+            method.invoke(due);
+            succeeded = true;
+        } finally {
+            // A method that returns after an interrupt may have left its work half done.
+            if (!runs.isInterrupted() && (succeeded || membership.isPrimary())) {
+                runner.finish(membership, epoch, succeeded).join();
+                runner.settle();
+            }
+        }
+    }
+}
