@@ -61,9 +61,21 @@ class RunUsageTest {
                 "--health-failures=0",
                 "--hook-timeout=8d",
                 "--label=a b=c",
+                "--lease-ttl=4h",
                 "--restart=sometimes")) {
             golden.check(2, runs(option, "true", "--help"));
         }
+    }
+
+    @Test
+    void aWrongScheduleIsRejected() {
+        for (String schedule : List.of("0 3 * *", "0 25 * * *", "0 0 30 2 *", "daily at three o'clock sharp")) {
+            golden.check(2, runs("--schedule=" + schedule, "true"));
+        }
+        for (String option : List.of("--time-zone=Berlin", "--job=a b", "--catch-up=0s", "--restart=always")) {
+            golden.check(2, runs("--schedule=@daily", option, "true"));
+        }
+        golden.check(2, runs("--catch-up=1h", "true"));
     }
 
     /** No command reads its arguments from an {@code @file}. */

@@ -1,9 +1,12 @@
 package dev.coordinator.cli.join;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.client.Member;
+import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options that describe an instance to the cluster. */
@@ -30,14 +33,34 @@ public final class MemberOptions {
             description = "Label of the instance; may be repeated.")
     private Map<String, String> labels = Map.of();
 
+    @Option(
+            names = "--spread",
+            order = 6,
+            description = "Vary the priority by pool and instance, so that the primaries of many pools spread over the "
+                    + "hosts. Set it for all instances of a pool.")
+    private boolean spread;
+
+    @Option(
+            names = "--lease-ttl",
+            order = 7,
+            paramLabel = "DURATION",
+            description = "Lease to use in a pool that no operator has configured; from 1s to 3h.")
+    @Nullable
+    private Duration leaseTtl;
+
     /**
      * Creates the member that the options describe.
      *
      * @throws UsageException if an option is invalid
      */
     public Member member(String pool, String instance) {
+        if (leaseTtl != null) {
+            CommonOptions.requireRange("--lease-ttl", leaseTtl, Duration.ofSeconds(1), Duration.ofHours(3));
+        }
         try {
-            return new Member(pool, instance, address, priority, labels);
+            return new Member(pool, instance, address, priority, labels)
+                    .spread(spread)
+                    .leaseTtl(leaseTtl == null ? Duration.ZERO : leaseTtl);
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage() + ".");
         }

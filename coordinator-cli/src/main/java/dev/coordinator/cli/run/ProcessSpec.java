@@ -44,9 +44,12 @@ record ProcessSpec(List<String> command, Map<String, String> environment, Option
 
     /** Adds the variables for the epoch of a lease, and the reason for the start. */
     ProcessSpec forLease(String epoch, String reason) {
+        return with("COORDINATOR_EPOCH", epoch).with("COORDINATOR_REASON", reason);
+    }
+
+    ProcessSpec with(String variable, String value) {
         Map<String, String> more = new TreeMap<>(environment);
-        more.put("COORDINATOR_EPOCH", epoch);
-        more.put("COORDINATOR_REASON", reason);
+        more.put(variable, value);
         return new ProcessSpec(command, more, stopSignal, input);
     }
 }

@@ -147,6 +147,10 @@ final class ProgramOptions {
         return Optional.ofNullable(stopTimeout);
     }
 
+    boolean restartsProgram() {
+        return restart != RestartPolicy.Mode.NEVER;
+    }
+
     RestartPolicy restarts(RandomGenerator random) {
         CommonOptions.requireRange("--restart-limit", restartLimit, 0, Integer.MAX_VALUE);
         requireTime("--restart-delay", restartDelay);

@@ -7,6 +7,8 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.job.JobDefinition;
+import dev.coordinator.client.job.JobRunner;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -16,10 +18,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +46,12 @@ import picocli.CommandLine.Parameters;
                     + "in their environment. The program and the hooks also get COORDINATOR_EPOCH, which is the "
                     + "fencing token, and COORDINATOR_REASON.",
             "",
+            "They read checkpoints with '$COORDINATOR_CHECKPOINT get NAME'. "
+                    + "'$COORDINATOR_CHECKPOINT set NAME VALUE' succeeds when the write is confirmed.",
+            "",
+            "With --schedule, the primary starts the program at each due time, which is in COORDINATOR_DUE, and "
+                    + "continues after its exit. Each due run is done, or reported by 'coordctl pool'.",
+            "",
             "A signed token is valid for one lease and replaced with each check-in: read its file again "
                     + "for each write. The file appears a moment after the program has started.",
             "",
@@ -59,6 +69,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl run --pool reports --id $(hostname) --restart on-failure -- \\",
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
+            "  coordctl run --pool backup --id $(hostname) --schedule '0 3 * * *' -- ./backup",
         })
 public final class RunCommand extends CliCommand {
 
@@ -81,6 +92,9 @@ public final class RunCommand extends CliCommand {
     @Mixin
     private final ProgramOptions options = new ProgramOptions();
 
+    @Mixin
+    private final ScheduleOptions scheduleOptions = new ScheduleOptions();
+
     @Option(
             names = "--state-dir",
             order = 40,
@@ -100,6 +114,13 @@ public final class RunCommand extends CliCommand {
 
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
+
+    private InstantSource clock = InstantSource.system();
+
+    /** Replaces the wall clock of the schedule. */
+    void setClock(InstantSource wallClock) {
+        clock = wallClock;
+    }
 
     @Override
     public Integer call() throws InterruptedException {
@@ -122,9 +143,14 @@ public final class RunCommand extends CliCommand {
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
         Optional<HealthChecker> healthChecker = options.health(environment, this::report);
-        RunConfig runConfig = runConfig(environment);
+        Path checkpoints = StateDirectory.checkpointDirectory(root, pool, instance);
+        Map<String, String> ofPrimary = new TreeMap<>(environment);
+        ofPrimary.put(
+                "COORDINATOR_CHECKPOINT",
+                CheckpointExchange.command(checkpoints).toString());
+        RunConfig runConfig = runConfig(ofPrimary);
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, HostInfo.name(), this::report)) {
-            return new RunExecution(context, member, directory, healthChecker, token, this::report)
+            return new RunExecution(context, member, directory, healthChecker, token, checkpoints, this::report)
                     .execute(runConfig.withProgramLock(directory.programLock()));
         }
     }
@@ -135,6 +161,14 @@ public final class RunCommand extends CliCommand {
                 .orElseGet(() -> StateDirectory.privateRootIn(Path.of(temporary.isEmpty() ? "/tmp" : temporary)));
     }
 
+    private Optional<JobRunner> job() {
+        Optional<JobDefinition> job = scheduleOptions.job(context::zone);
+        if (job.isPresent() && options.restartsProgram()) {
+            throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
+        }
+        return job.map(definition -> new JobRunner(definition, clock, this::report));
+    }
+
     private RunConfig runConfig(Map<String, String> environment) {
         return new RunConfig(
                 new ProcessSpec(command, environment, options.stopSignal(), options.input()),
@@ -142,6 +176,7 @@ public final class RunCommand extends CliCommand {
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
+                job(),
                 budget(),
                 Path.of(""),
                 context.layout().columns().isPresent());

@@ -12,6 +12,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.job.JobRunner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,6 +39,7 @@ final class RunExecution {
     private final StateDirectory directory;
     private final Optional<HealthChecker> healthChecker;
     private final Optional<TokenFileConfig> token;
+    private final Path checkpointDirectory;
     private final Consumer<String> reporter;
 
     /** @param token resource and file of the signed fencing tokens; empty if none were requested */
@@ -47,12 +49,14 @@ final class RunExecution {
             StateDirectory directory,
             Optional<HealthChecker> healthChecker,
             Optional<TokenFileConfig> token,
+            Path checkpointDirectory,
             Consumer<String> reporter) {
         this.context = context;
         this.member = member;
         this.directory = directory;
         this.healthChecker = healthChecker;
         this.token = token;
+        this.checkpointDirectory = checkpointDirectory;
         this.reporter = reporter;
     }
 
@@ -72,8 +76,9 @@ final class RunExecution {
             Membership membership = coordinator.join(member, run, supervisor);
             healthChecker.ifPresent(each -> each.startReporting(membership));
             Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
-            try {
-                return supervisor.supervise(membership, new StandbyMonitor(membership, run));
+            try (CheckpointExchange checkpoints = new CheckpointExchange(checkpointDirectory, membership, reporter)) {
+                checkpoints.start();
+                return supervisor.supervise(membership, new StandbyMonitor(membership, run), checkpoints::update);
             } finally {
                 file.ifPresent(TokenFileWriter::close);
             }
@@ -96,6 +101,7 @@ final class RunExecution {
         private final Incarnation run;
         private final CheckInFailureReporter failures = new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter);
         private final long noteAt = System.nanoTime() + context.timeout().toNanos();
+        private final Set<String> leaseNotices = new HashSet<>();
         private boolean registered;
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
@@ -117,6 +123,10 @@ final class RunExecution {
                 directory.recordRegistration(run);
             }
             reportOtherPrimary();
+            membership
+                    .leaseTtlNotice()
+                    .filter(leaseNotices::add)
+                    .ifPresent(notice -> reporter.accept("--lease-ttl is not used: " + SanitizedText.of(notice) + "."));
             failures.observe(status.failure());
             if (!noticePrinted && role == MemberRole.UNKNOWN && System.nanoTime() - noteAt >= 0) {
                 noticePrinted = true;
@@ -184,6 +194,7 @@ final class RunExecution {
      * @param onPrimary hook to run before the program is started, once per epoch
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
+     * @param job starts the program at its due times; empty: the program runs all the time
      * @param stopsOnHangup whether HUP ends the run, as on a terminal; otherwise it is passed to the program
      */
     record RunConfig(
@@ -192,13 +203,14 @@ final class RunExecution {
             Optional<ProcessSpec> onStandby,
             Duration hookTimeout,
             RestartPolicy restartPolicy,
+            Optional<JobRunner> job,
             StopTimeBudget budget,
             Path programLock,
             boolean stopsOnHangup) {
 
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
-                    program, onPrimary, onStandby, hookTimeout, restartPolicy, budget, lock, stopsOnHangup);
+                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, lock, stopsOnHangup);
         }
     }
 }

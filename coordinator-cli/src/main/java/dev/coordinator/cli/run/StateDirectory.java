@@ -125,6 +125,11 @@ final class StateDirectory implements AutoCloseable {
         return root.resolve(fileName(pool) + ".d").resolve(fileName(instance) + ".token");
     }
 
+    /** Directory of the {@link CheckpointExchange} for the instance's program. */
+    static Path checkpointDirectory(Path root, String pool, String instance) {
+        return root.resolve(fileName(pool) + ".d").resolve(fileName(instance) + ".checkpoints");
+    }
+
     /**
      * Waits until no program of an earlier run is alive: its watchdog may still be stopping it.
      *

@@ -9,15 +9,18 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
+import dev.coordinator.client.job.JobRunner;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -37,6 +40,11 @@ final class Supervisor implements PrimaryListener {
 
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration SCHEDULE_INTERVAL = Duration.ofMillis(200);
+
+    /** How long a run that is told to end still waits for the record of its job to be confirmed. */
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
@@ -119,15 +127,16 @@ final class Supervisor implements PrimaryListener {
      * Runs until a signal ends the run, the program has ended permanently, or another run has replaced this one.
      *
      * @param onIdle called periodically while there is nothing to run
+     * @param beforeStart called before each start of the program or the on-primary hook
      * @return the exit status
      */
-    synchronized int supervise(Membership membership, Runnable onIdle) {
+    synchronized int supervise(Membership membership, Runnable onIdle, Runnable beforeStart) {
         while (endingSignal.isEmpty() && !superseded) {
             onIdle.run();
             Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
             lease.ifPresent(leaseDurations::observe);
             if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
-                OptionalInt status = serve(membership, lease.get().epoch());
+                OptionalInt status = serve(membership, lease.get().epoch(), beforeStart);
                 if (status.isPresent()) {
                     return status.getAsInt();
                 }
@@ -145,15 +154,16 @@ final class Supervisor implements PrimaryListener {
     }
 
     /** Runs the program for one epoch, or until the lease is about to end. */
-    private OptionalInt serve(Membership membership, Epoch epoch) {
+    private OptionalInt serve(Membership membership, Epoch epoch, Runnable beforeStart) {
         serving = true;
         served = Optional.of(epoch);
         reporter.accept("Primary, epoch " + epoch + ".");
         try {
-            PrimaryTerm term = new PrimaryTerm(membership, epoch);
+            PrimaryTerm term = new PrimaryTerm(membership, epoch, beforeStart);
             runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
-            OptionalInt status = term.run();
-            reporter.accept("The program has ended, epoch " + epoch + ": " + term.stopReason() + ".");
+            OptionalInt status = runConfig.job().map(term::runSchedule).orElseGet(term::run);
+            String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
+            reporter.accept(ended + ", epoch " + epoch + ": " + term.stopReason() + ".");
             runConfig
                     .onStandby()
                     .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason())));
@@ -244,9 +254,11 @@ final class Supervisor implements PrimaryListener {
 
         private final Membership membership;
         private final Epoch epoch;
+        private final Runnable beforeStart;
         private String stopReason = "";
 
-        PrimaryTerm(Membership membership, Epoch epoch) {
+        PrimaryTerm(Membership membership, Epoch epoch, Runnable beforeStart) {
+            this.beforeStart = beforeStart;
             this.membership = membership;
             this.epoch = epoch;
         }
@@ -292,6 +304,55 @@ final class Supervisor implements PrimaryListener {
             }
         }
 
+        /** Runs the program at its due times. Returns the exit status if a signal has ended the run during one. */
+        OptionalInt runSchedule(JobRunner job) {
+            while (!mustStop(currentDeadlines())) {
+                Optional<Instant> due = settle(job, job.advance(membership, epoch));
+                signals.clear();
+                if (due.isEmpty()) {
+                    pause(SCHEDULE_INTERVAL);
+                    continue;
+                }
+                OptionalInt status = runDue(job, due.get());
+                if (endingSignal.isPresent()) {
+                    mustStop(currentDeadlines());
+                    return status;
+                }
+            }
+            return OptionalInt.empty();
+        }
+
+        /** A program that was asked to stop has finished only if it exits with 0. */
+        private OptionalInt runDue(JobRunner job, Instant due) {
+            reporter.accept("Starting the run for " + due + ".");
+            ProcessSpec program = runConfig.program().forLease(epoch.toString(), "SCHEDULED");
+            Optional<WatchedProcess> ended = runProcess(program.with("COORDINATOR_DUE", due.toString()), NO_TIMEOUT);
+            if (ended.isEmpty()) {
+                settle(job, job.cancel(membership, epoch));
+                return OptionalInt.empty();
+            }
+            int status = ended.get().exitStatus();
+            boolean finished = status == 0 || stopReason.isEmpty();
+            reporter.accept(
+                    "The run for " + due + (finished ? " exited with " : " was interrupted, status ") + status + ".");
+            if (finished) {
+                settle(job, job.finish(membership, epoch, status == 0));
+            }
+            return OptionalInt.of(status);
+        }
+
+        /** Waits for a write of the job, which ends with the lease at the latest. */
+        private Optional<Instant> settle(JobRunner job, Future<?> write) {
+            long end = System.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
+            while (!write.isDone()) {
+                if (endingSignal.isPresent() && (killNow || System.nanoTime() - end >= 0)) {
+                    return Optional.empty();
+                }
+                pause(POLL_INTERVAL);
+            }
+            return job.settle();
+        }
+
         /**
          * Runs one process to its end. If this host can't start it, tries again until the current lease ends: a failure
          * to start is not an exit of the program.
@@ -316,6 +377,7 @@ final class Supervisor implements PrimaryListener {
         }
 
         private Optional<WatchedProcess> startOnce(ProcessSpec spec, Duration longest) {
+            beforeStart.run();
             WatchedProcess process;
             try {
                 process = WatchedProcess.start(spec, runConfig.programLock(), budget.stop(), currentDeadlines());

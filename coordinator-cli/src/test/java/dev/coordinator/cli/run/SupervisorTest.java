@@ -175,7 +175,7 @@ class SupervisorTest {
                     return Optional.of(new Lease(EPOCH, left.get()));
                 });
         supervisor.onPrimary(EPOCH);
-        return CompletableFuture.supplyAsync(() -> supervisor.supervise(membership, () -> {}));
+        return CompletableFuture.supplyAsync(() -> supervisor.supervise(membership, () -> {}, () -> {}));
     }
 
     private Supervisor supervisor(String script, Duration toStop, UptimeClock uptimeClock) {
@@ -187,8 +187,16 @@ class SupervisorTest {
         ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>" + started() + "; " + script, Map.of());
         RestartPolicy never = new RestartPolicy(
                 RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault());
-        RunConfig runConfig =
-                new RunConfig(program, Optional.empty(), Optional.empty(), Duration.ZERO, never, budget, lock(), false);
+        RunConfig runConfig = new RunConfig(
+                program,
+                Optional.empty(),
+                Optional.empty(),
+                Duration.ZERO,
+                never,
+                Optional.empty(),
+                budget,
+                lock(),
+                false);
         return new Supervisor(runConfig, uptimeClock, term::add);
     }
 
