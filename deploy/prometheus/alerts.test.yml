@@ -464,6 +464,29 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorPoolsWithoutSuccessor"}', value: 1}
 
+  # An overdue job and an interrupted run. A run that the next primary repeats within minutes causes no alert.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_job_findings{job="coordinator", instance="n1", kind="overdue"}'
+        values: '0x40 1x60'
+      - series: 'coordinator_job_findings{job="coordinator", instance="n1", kind="interrupted"}'
+        values: '0x4 1x12 0x42 1x40'
+      - series: 'coordinator_job_findings{job="coordinator", instance="n1", kind="missed"}'
+        values: '0x100'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorJobsOverdue"}', value: 1}
+      - expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorJobsOverdue"}', value: 1}
+          - {labels: '{alertname="CoordinatorJobRunsNotDone", kind="interrupted"}', value: 1}
+
   # Three lost primaries in forty pools cause an alert, two in a hundred don't.
   - interval: 15s
     input_series:

@@ -120,6 +120,26 @@ groups:
             If the primary fails, no instance can take over. coordctl pools shows 0 SUCCESSORS. Start a second instance, or check
             why the others aren't electable.
 
+      - alert: CoordinatorJobsOverdue
+        expr: max by (job) (coordinator_job_findings{kind="overdue"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} scheduled jobs are overdue"
+          description: >-
+            A due run has not started: its pool has no primary, the previous run hangs, or the job was removed. coordctl doctor
+            names the jobs. See docs/guide/jobs.md#findings.
+
+      - alert: CoordinatorJobRunsNotDone
+        expr: max by (job, kind) (coordinator_job_findings{kind!="overdue"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} scheduled jobs with the finding {{ $labels.kind }}"
+          description: >-
+            The work of a due run may be missing or incomplete. coordctl doctor names the jobs, and the logs of their instances name
+            the runs. See docs/guide/jobs.md#findings.
+
       - alert: CoordinatorPrimariesLost
         expr: >-
           sum by (job) (increase(coordinator_pool_changes_total{kind="vacated",cause="expired"}[10m]))

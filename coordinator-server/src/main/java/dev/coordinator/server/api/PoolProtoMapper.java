@@ -21,6 +21,7 @@ import dev.coordinator.lease.PoolView.SuspensionView;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.server.api.text.ExplanationText;
+import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.v1.ExplainResponse;
@@ -56,6 +57,7 @@ final class PoolProtoMapper {
                 .setPaused(view.pause().isPresent())
                 .addAllFindings(
                         PoolFindings.of(view, required.contains(view.name().value()), System.currentTimeMillis()));
+        JobStatus.allOf(view, System.currentTimeMillis()).forEach(status -> pool.addJobs(status.job()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));

@@ -26,6 +26,7 @@ public final class StateMetrics {
     private final Gauge requiredWithoutPrimary;
     private final Gauge clusterTime;
     private final Gauge checkpointBytes;
+    private final Gauge jobFindings;
     private final PoolMetrics pool;
 
     StateMetrics(MetricFactory metrics) {
@@ -50,6 +51,10 @@ public final class StateMetrics {
                 .help("Cluster time, by which leases expire. Advances in real time while any lease is held.")
                 .unit(Unit.SECONDS)
                 .register(metrics.registry());
+        jobFindings = metrics.settableGauge(
+                "coordinator_job_findings",
+                "Scheduled jobs that need attention: overdue, interrupted, missed, failed or unreadable.",
+                "kind");
         checkpointBytes = metrics.settableGauge(
                 "coordinator_checkpoint_bytes",
                 "Size of the checkpoints of all pools, as it counts towards the limit of the cluster.");
@@ -86,6 +91,11 @@ public final class StateMetrics {
         withoutSuccessor.set(stateStatistics.poolsWithoutSuccessor());
         idle.set(stateStatistics.idlePools());
         withoutPrimary.set(stateStatistics.poolsWithoutPrimary());
+    }
+
+    /** Sets the number of jobs with one kind of finding. */
+    public void updateJobs(Enum<?> kind, int jobs) {
+        jobFindings.labelValues(CheckInMetrics.label(kind)).set(jobs);
     }
 
     /** Sets the size of all checkpoints. */

@@ -6,7 +6,10 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.server.api.text.JobStatus;
+import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.server.config.RequiredPoolCount;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.metrics.CheckInMetrics;
@@ -18,7 +21,9 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -182,7 +187,7 @@ final class NodeMetrics implements LogMetrics {
     }
 
     private void read(StateReader stateReader, Runnable then) {
-        new PoolCount(stateReader, then).from(Optional.empty());
+        new PoolCount(stateReader, () -> new JobCount(stateReader, then).from(Optional.empty())).from(Optional.empty());
     }
 
     /** Always returns a page: any failure becomes status 500. */
@@ -234,6 +239,45 @@ final class NodeMetrics implements LogMetrics {
                     then.run();
                 }
             }
+        }
+
+        @Override
+        public void failed(CommandFailure commandFailure) {
+            then.run();
+        }
+    }
+
+    /** Counts the findings about jobs, in pages of the pools that have checkpoints. */
+    private final class JobCount implements StateReader.ReadCallback<List<PoolView>> {
+
+        private final StateReader stateReader;
+        private final Runnable then;
+        private final Map<JobTrouble, Integer> counts = new EnumMap<>(JobTrouble.class);
+
+        JobCount(StateReader stateReader, Runnable then) {
+            this.stateReader = stateReader;
+            this.then = then;
+        }
+
+        void from(Optional<PoolName> last) {
+            stateReader.readStale(machine -> machine.listWithCheckpoints(last, POOLS_PER_PAGE), this);
+        }
+
+        @Override
+        public void succeeded(long logIndex, List<PoolView> pools) {
+            long now = System.currentTimeMillis();
+            pools.stream()
+                    .flatMap(pool -> JobStatus.allOf(pool, now).stream())
+                    .flatMap(job -> job.troubles().keySet().stream())
+                    .forEach(trouble -> counts.merge(trouble, 1, Integer::sum));
+            if (pools.size() == POOLS_PER_PAGE) {
+                from(Optional.of(pools.get(POOLS_PER_PAGE - 1).name()));
+                return;
+            }
+            for (JobTrouble trouble : JobTrouble.values()) {
+                metricsRegistry.state().updateJobs(trouble, counts.getOrDefault(trouble, 0));
+            }
+            then.run();
         }
 
         @Override

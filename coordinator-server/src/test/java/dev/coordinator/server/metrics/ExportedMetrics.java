@@ -65,6 +65,7 @@ final class ExportedMetrics {
         metricsRegistry.recordDnsQuery(Role.PRIMARY);
         metricsRegistry.state().update(statistics(), ClusterTime.ZERO);
         metricsRegistry.state().updateRequired(Map.of("p", 1));
+        metricsRegistry.state().updateJobs(Role.PRIMARY, 1);
         metricsRegistry
                 .webhooks()
                 .registerGauges(

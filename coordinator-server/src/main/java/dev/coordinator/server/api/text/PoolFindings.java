@@ -11,6 +11,7 @@ import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
 import dev.coordinator.lease.Role;
+import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class PoolFindings {
         findings.checkInstances();
         findings.checkOperations();
         findings.checkSettings();
+        findings.checkJobs();
         findings.found.sort(Comparator.comparingInt(Finding::getRank));
         return findings.found;
     }
@@ -278,6 +280,38 @@ public final class PoolFindings {
                 + ", " + ChangeText.attribution(scheduled.requester());
     }
 
+    /** One finding of each kind, which names the first few jobs. */
+    private void checkJobs() {
+        List<JobStatus> jobs = JobStatus.allOf(pool, wallMillis);
+        for (JobTrouble trouble : JobTrouble.values()) {
+            List<JobStatus> affected = jobs.stream()
+                    .filter(job -> job.troubles().containsKey(trouble))
+                    .toList();
+            if (affected.isEmpty()) {
+                continue;
+            }
+            String text = affected.stream()
+                            .limit(3)
+                            .map(job -> job.troubles().get(trouble))
+                            .collect(Collectors.joining("; "))
+                    + (affected.size() > 3 ? "; and " + count(affected.size() - 3, "more job") : "");
+            String clear = "coordctl checkpoint clear " + name + " " + JobStatus.PREFIX
+                    + affected.get(0).job().getName();
+            String seeLogs = "check whether the work must be repeated; the logs of the instances name the runs";
+            switch (trouble) {
+                case OVERDUE ->
+                    problem(
+                            PoolCheck.JOB_OVERDUE,
+                            text,
+                            "see the log of the primary; if the job was removed: " + clear);
+                case INTERRUPTED -> warn(PoolCheck.JOB_INTERRUPTED, text, seeLogs);
+                case MISSED -> warn(PoolCheck.JOB_MISSED, text, seeLogs);
+                case FAILED -> warn(PoolCheck.JOB_FAILED, text, seeLogs);
+                case UNREADABLE -> warn(PoolCheck.JOB_UNREADABLE, text, clear);
+            }
+        }
+    }
+
     private void checkSettings() {
         PoolSettings settings = pool.settings();
         Map<String, String> warnings = settingsWarnings(settings);
@@ -360,6 +394,7 @@ public final class PoolFindings {
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
+        JOB_OVERDUE(7, "job-overdue", "job overdue"),
         NO_SUCCESSOR(8, "successor", "no successor"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
@@ -368,6 +403,10 @@ public final class PoolFindings {
         SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
         CORDONED(14, "cordon", ""),
         SETTINGS(15, "settings", ""),
+        JOB_INTERRUPTED(20, "job-interrupted", "job interrupted"),
+        JOB_FAILED(21, "job-failed", "job failed"),
+        JOB_MISSED(22, "job-missed", "job missed"),
+        JOB_UNREADABLE(23, "job-record", "job unreadable"),
         /** Above 100, so lists show it after the pools without findings. */
         IDLE(101, "idle", "idle");
 
