@@ -233,6 +233,29 @@
       </build>
     </profile>
 
+    <!-- mvn -B verify -DskipTests -Pjobs -pl coordinator-system-tests -am: a scheduled job through 200 faults, in about seven
+         minutes; prints a line that begins with JOBS. -Dseed=N chooses other faults. -->
+    <profile>
+      <id>jobs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/JobFaultsIT.java</include>
+              </includes>
+              <systemPropertyVariables>
+                <jobs.faults>200</jobs.faults>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- .ci/upgrade: upgrades a cluster from an earlier release and back. -->
     <profile>
       <id>upgrade</id>

@@ -3,6 +3,7 @@ package dev.coordinator.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.system.harness.DevNode;
 import dev.coordinator.testing.FreePorts;
@@ -68,7 +69,7 @@ final class RecipesIT {
     static void start() throws Exception {
         node = DevNode.start(nodeFolder, "recipes");
         await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
-        for (String pool : List.of("nightly", "schema", "orders", "gateway")) {
+        for (String pool : List.of("nightly", "schema", "orders", "gateway", "reports")) {
             node.send(
                     "PATCH",
                     "/v1/pools/" + pool + "/settings",
@@ -104,6 +105,35 @@ final class RecipesIT {
         Process late = start("python3", "-c", LATE_WRITE, database(), Long.toString(epoch));
         assertThat(late.waitFor()).isEqualTo(1);
         assertThat(output(late)).contains("Fenced: epoch " + epoch + " of nightly has ended");
+    }
+
+    @Test
+    void scheduledJobContinuesOnAnotherHostAndTheNodeReadsItsRecord() throws Exception {
+        assertPasses("recipes", "python3", "test_jobs.py");
+        String recipe = RECIPES.resolve("jobs.py").toString();
+        Process first = start("python3", recipe, "a", "1");
+        await().atMost(PATIENCE).until(() -> !reports(first).isEmpty());
+        Process second = start("python3", recipe, "b", "1");
+
+        first.destroyForcibly().waitFor();
+
+        await().atMost(PATIENCE).until(() -> !reports(second).isEmpty());
+        assertThat(reports(second)).doesNotContainAnyElementsOf(reports(first));
+        JsonObject job = node.read("/v1/pools/reports")
+                .getAsJsonObject("pool")
+                .getAsJsonArray("jobs")
+                .get(0)
+                .getAsJsonObject();
+        assertThat(job.get("result").getAsString())
+                .isIn("JOB_RESULT_OK", "JOB_RESULT_RUNNING", "JOB_RESULT_INTERRUPTED");
+        assertThat(job.get("missed").getAsLong()).isPositive();
+    }
+
+    private List<String> reports(Process process) throws IOException {
+        return output(process)
+                .lines()
+                .filter(line -> line.startsWith("report "))
+                .toList();
     }
 
     @Test

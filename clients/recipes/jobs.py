@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+"""A scheduled job whose runs are done or reported; see docs/guide/jobs.md. Start it on several hosts: jobs.py INSTANCE SECONDS"""
+import json
+import logging
+import signal
+import sys
+import time
+from typing import Any, Callable, Dict, List, Optional
+
+from coordinator import CheckpointError, Lease, Member
+
+Record = Dict[str, Any]
+CATCH_UP = 86400  # how late a run may start, in seconds
+
+
+def run_if_due(lease: Lease, name: str, period: int, work: Callable[[int], None], now: int) -> None:
+    """Runs the job if a multiple of `period` seconds is due. `work` receives that time, and raises if it doesn't finish."""
+    key = "job/" + name
+    latest = now - now % period
+    stored = parse(lease.checkpoints.values.get(key))
+    record = {"next": latest + period, "used": [], **stored}
+    writer = record.get("epoch", lease.epoch)
+    restored = writer != lease.epoch and (lease.checkpoints.may_be_old or lease.epoch - writer > 2**32)
+
+    def commit(**changes: Any) -> None:
+        record.update(changes, epoch=lease.epoch)
+        lease.write_checkpoints({key: json.dumps(record, separators=(",", ":"))})
+
+    def is_open(due: int) -> bool:
+        return not any(first <= due <= last for first, last in record["used"])
+
+    if record.get("result") == "running":
+        logging.warning("%s: the run for %d was interrupted", name, record["due"])
+        record.update(result="interrupted", interrupted=record.get("interrupted", 0) + 1, interruptedAt=now)
+    starts = record["next"] <= now and is_open(latest) and now - latest <= CATCH_UP and not restored
+    missed = [due for due in range(record["next"], latest if starts else now + 1, period)[:10000] if is_open(due)]
+    if missed:
+        logging.warning("%s: missed %d runs from %d on", name, len(missed), missed[0])
+        record.update(missed=record.get("missed", 0) + len(missed), missedAt=now)
+    record.update({field: now for field in ("missedAt", "interruptedAt") if record.get(field, 0) > now})
+    record["next"] = latest + period  # moves back after a primary whose clock was ahead
+    if not starts:
+        if restored or record != stored:
+            commit()
+        return
+    commit(due=latest, result="running", used=with_time(record["used"], latest, period))
+    try:
+        work(latest)
+    except Exception:
+        logging.exception("%s: the run for %d has failed", name, latest)
+        commit(result="interrupted" if lease.must_stop() else "failed")
+    else:
+        commit(result="ok")
+
+
+def parse(text: Optional[str]) -> Record:
+    """Returns the stored record; an empty one if there is none, or if it is damaged."""
+    if not text:
+        return {}
+    try:
+        record: Record = json.loads(text)
+        numbers = [record["next"], *(end for first, last in record.get("used", []) for end in (first, last))]
+        numbers += [record.get(field, 0) for field in ("epoch", "missed", "missedAt", "interrupted", "interruptedAt")]
+        numbers += [record["due"]] if "result" in record else []
+        if all(isinstance(number, int) for number in numbers):
+            return record
+    except (ValueError, TypeError, KeyError):
+        pass
+    logging.warning("the record of a job was unreadable and is replaced: %r", text)
+    return {}
+
+
+def with_time(used: List[List[int]], due: int, period: int) -> List[List[int]]:
+    """Adds a time to at most four ranges. The gap that is shortest for its distance is closed first."""
+    ranges = sorted([*used, [due, due]])
+    while len(ranges) > 1:
+        gaps = [(earlier[1], later[0]) for earlier, later in zip(ranges, ranges[1:])]
+        worth = [0 if end - begin <= period else (end - begin) / max(end - due, due - begin) for begin, end in gaps]
+        if min(worth) > 0 and len(ranges) <= 4:
+            break
+        index = worth.index(min(worth))
+        ranges[index : index + 2] = [[ranges[index][0], ranges[index + 1][1]]]
+    return ranges
+
+
+def main(instance: str, period: int) -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # leaves the `with` block
+    with Member("reports", instance) as member:
+        for lease in member:
+            while not lease.wait(0.2):
+                try:
+                    run_if_due(lease, "report", period, lambda due: print("report", due, flush=True), int(time.time()))
+                except CheckpointError as error:
+                    logging.warning("the record of the job was not written: %s", error)
+                    lease.wait(5)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], int(sys.argv[2]))

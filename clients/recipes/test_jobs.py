@@ -1,0 +1,60 @@
+"""Decisions of jobs.py, with the checkpoints of a member without a cluster."""
+import json
+import unittest
+from typing import Any, List
+
+from coordinator import Member
+from jobs import run_if_due
+
+START = 1_800_000_000
+YEAR = 365 * 86400
+
+
+class JobsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        member = Member("reports", "a", standalone=True).__enter__()
+        self.addCleanup(member.__exit__, None, None, None)
+        self.leases = iter(member)
+        self.lease = next(self.leases)
+        self.runs: List[int] = []
+
+    def at(self, *seconds: int) -> List[int]:
+        """Lets the job, which is due every minute, look at its clock. Returns all runs so far."""
+        for second in seconds:
+            run_if_due(self.lease, "report", 60, lambda due: self.runs.append(due - START), START + second)
+        return self.runs
+
+    def field(self, name: str) -> Any:
+        return json.loads(self.lease.checkpoints.values["job/report"]).get(name)
+
+    def test_latest_missed_run_is_made_up_and_the_others_are_counted(self) -> None:
+        self.assertEqual(self.at(1, 60, 61, 245), [60, 240])
+        self.assertEqual((self.field("missed"), self.field("result")), (2, "ok"))
+
+    def test_slow_clock_starts_nothing_again(self) -> None:
+        self.assertEqual(self.at(1, 60, 120, 50, 60, 120, 180), [60, 120, 180])
+        self.assertIsNone(self.field("missed"))
+
+    def test_jump_of_the_clock_suppresses_nothing(self) -> None:
+        self.at(1, 60, *(YEAR + 120 * run for run in range(6)))
+        self.assertEqual(self.at(70, 120, 180, YEAR)[-2:], [120, 180])
+
+    def test_interrupted_run_is_reported_and_a_failed_one_is_finished(self) -> None:
+        def stop(due: int) -> None:
+            raise SystemExit if due == START + 60 else ValueError
+
+        self.at(1)
+        self.assertRaises(SystemExit, run_if_due, self.lease, "report", 60, stop, START + 60)
+        self.assertEqual(self.at(61), [])
+        self.assertEqual((self.field("interrupted"), self.field("result")), (1, "interrupted"))
+        run_if_due(self.lease, "report", 60, stop, START + 120)
+        self.assertEqual((self.at(121), self.field("result")), ([], "failed"))
+
+    def test_damaged_record_is_replaced(self) -> None:
+        for minute, text in enumerate(["x", "[]", '{"next":"1"}', '{"next":1,"used":[1]}', '{"next":1,"result":"running"}']):
+            self.lease.write_checkpoints({"job/report": text})
+            self.assertEqual(self.at(60 * minute + 1, 60 * minute + 60)[minute:], [60 * minute + 60])
+
+
+if __name__ == "__main__":
+    unittest.main()
