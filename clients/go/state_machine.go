@@ -47,9 +47,12 @@ type grant struct {
 
 	checkpoints Checkpoints
 	queue       checkpointQueue
-	stopped     bool // the work has ended
-	releases    bool // it has done so without having been asked to
+	stopped     bool          // the work has ended
+	releases    bool          // it has done so without having been asked to
+	replacedEnd time.Duration // end before another run replaced this one; the cluster still accepts its writes
 }
+
+func (g *grant) writesEnd() time.Duration { return longer(g.end, g.replacedEnd) }
 
 func (g *grant) mustStop(now time.Duration) bool { return g.stop || now >= g.end || now >= g.stalls }
 
@@ -161,10 +164,10 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 	}
 }
 
-// nextRequest returns the request that is due, if any. Nothing is sent between the end of a lease and that of its work.
+// nextRequest returns the request that is due, if any. Only writes are sent between the end of a lease and that of its work.
 func (m *stateMachine) nextRequest(now time.Duration) *request {
 	m.expire(now)
-	if m.over != "" || m.inFlight != nil || now < m.due || m.grant != nil && now >= m.grant.end {
+	if m.over != "" || m.inFlight != nil || now < m.due || m.grant != nil && now >= m.grant.end && !m.isWriting() {
 		return nil
 	}
 	m.seq++ // for every attempt, also a retry
@@ -211,7 +214,7 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	case m.grant != nil:
 		r.body["holdingEpoch"] = text(m.grant.epoch)
 		m.grant.queue.attachTo(r.body)
-		if half := (m.grant.end - now) / 2; half < r.timeout {
+		if half := (m.grant.writesEnd() - now) / 2; half < r.timeout {
 			r.timeout = half // leaves time to try another node
 		}
 	case m.released != 0:
@@ -445,6 +448,7 @@ func (m *stateMachine) stopped(now time.Duration, g *grant) {
 		g.releases = !g.mustStop(now)
 		g.stop, g.stopped = true, true
 		g.end = shorter(g.end, now+leavePatience) // for writes that still wait
+		g.replacedEnd = shorter(g.replacedEnd, now+leavePatience)
 		m.expire(now)
 	}
 }
@@ -455,7 +459,7 @@ func (m *stateMachine) write(now time.Duration, g *grant, values map[string]stri
 	w := &write{Epoch: g.epoch, Values: copied(values), result: make(chan *CheckpointError, 1)}
 	if _, err := afterWrite(nil, values); err != nil {
 		w.result <- err
-	} else if g != m.grant || g.stopped || now >= g.end {
+	} else if g != m.grant || g.stopped || now >= g.writesEnd() {
 		w.result <- w.tooLate(false)
 	} else if g.queue.add(w); len(g.queue.writes) == 1 {
 		m.reportSoon(now)
@@ -502,7 +506,7 @@ func (m *stateMachine) expire(now time.Duration) {
 		m.logger.Printf("%s: the lease has ended", m.name)
 		m.grant.stop = true
 	}
-	if m.grant != nil && now >= m.grant.end {
+	if m.grant != nil && now >= m.grant.writesEnd() {
 		m.grant.queue.leaseEnded()
 	}
 	if m.grant != nil && m.grant.stopped && !m.isWriting() {
@@ -529,7 +533,9 @@ func (m *stateMachine) endLease(now time.Duration) {
 		if now < m.grant.end {
 			m.grant.end = now
 		}
-		m.grant.queue.leaseEnded()
+		if now >= m.grant.writesEnd() {
+			m.grant.queue.leaseEnded()
+		}
 	}
 }
 
@@ -564,6 +570,12 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	switch a.role {
 	case "ROLE_SUPERSEDED":
+		if m.grant != nil && a.reason == "ROLE_REASON_REPLACED" {
+			m.grant.replacedEnd = m.grant.writesEnd()
+			if a.checkpoints != nil {
+				m.grant.checkpoints = *a.checkpoints
+			}
+		}
 		m.endLease(now)
 		m.superseded = true
 		m.leave(now) // so that the next run needn't wait for the end of this run's lease
@@ -684,8 +696,8 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 		delay = maxRetryAfter
 	}
 	pause += delay
-	if m.grant != nil && pause > (m.grant.end-now)/8 {
-		pause = (m.grant.end - now) / 8
+	if m.grant != nil && pause > (m.grant.writesEnd()-now)/8 {
+		pause = (m.grant.writesEnd() - now) / 8
 	}
 	if pause < minPause/2 {
 		pause = minPause / 2

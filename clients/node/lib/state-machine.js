@@ -35,6 +35,7 @@ class Grant {
   checkpoints = checkpointsOf({});
   writes = new CheckpointQueue();
   releases = false; // the work has ended without having been asked to
+  replacedEnd = 0; // `end` before another run replaced this one; the cluster still accepts its writes
   #progressDeadline;
 
   constructor(epoch, begin, end, progressDeadline) {
@@ -43,6 +44,10 @@ class Grant {
     this.end = end;
     this.stalls = begin + progressDeadline; // unless the work reports progress
     this.#progressDeadline = progressDeadline;
+  }
+
+  get writesEnd() {
+    return Math.max(this.end, this.replacedEnd);
   }
 
   mustStop(now) {
@@ -107,11 +112,11 @@ class MembershipStateMachine {
     this.#logger = logger;
   }
 
-  /** Returns the request that is due, if any. Nothing is sent between the end of a lease and that of its work. */
+  /** Returns the request that is due, if any. Only writes are sent between the end of a lease and that of its work. */
   nextRequest(now) {
     this.expire(now);
     const grant = this.grant;
-    if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end)) return null;
+    if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end && !grant.writes.length)) return null;
     this.#seq++; // for every attempt, also a retry
     const body = { ...this.#identity, seq: String(this.#seq) };
     const leaves = this.#leaving && !grant;
@@ -129,7 +134,7 @@ class MembershipStateMachine {
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
         grant.writes.attachTo(body);
-        timeout = Math.min(timeout, (grant.end - now) / 2); // leaves time to try another node
+        timeout = Math.min(timeout, (grant.writesEnd - now) / 2); // leaves time to try another node
       } else if (this.#released) {
         Object.assign(body, { holdingEpoch: String(this.#released), release: true });
       } else if (this.#known) {
@@ -209,6 +214,7 @@ class MembershipStateMachine {
       if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
       grant.releases = !asked;
       grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
+      grant.replacedEnd = Math.min(grant.replacedEnd, now + LEAVE_PATIENCE);
       this.expire(now);
     }
   }
@@ -217,7 +223,7 @@ class MembershipStateMachine {
   write(now, write) {
     this.expire(now);
     const grant = this.grant;
-    if (grant?.epoch !== write.epoch || grant.stopped || now >= grant.end) {
+    if (grant?.epoch !== write.epoch || grant.stopped || now >= grant.writesEnd) {
       write.end(tooLate(write, false));
       return;
     }
@@ -312,7 +318,7 @@ class MembershipStateMachine {
       this.#logger.warn(`${this.#name}: the lease has ended`);
       grant.stop = true;
     }
-    if (grant && now >= grant.end) grant.writes.leaseEnded();
+    if (grant && now >= grant.writesEnd) grant.writes.leaseEnded();
     if (grant?.stopped && !grant.writes.length) {
       this.#released = grant.releases ? grant.epoch : 0;
       this.grant = null;
@@ -370,7 +376,7 @@ class MembershipStateMachine {
 
   #end(now) {
     if (this.grant) Object.assign(this.grant, { stop: true, end: Math.min(this.grant.end, now) });
-    this.grant?.writes.leaseEnded();
+    if (this.grant && now >= this.grant.writesEnd) this.grant.writes.leaseEnded();
   }
 
   #apply(now, request, response) {
@@ -396,6 +402,10 @@ class MembershipStateMachine {
     this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage);
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
+        if (this.grant && response.reason === 'ROLE_REASON_REPLACED') {
+          this.grant.replacedEnd = this.grant.writesEnd;
+          this.grant.checkpoints = response.checkpoints ?? this.grant.checkpoints;
+        }
         this.#end(now);
         this.#superseded = true;
         this.leave(now); // so that the next run needn't wait for the end of this run's lease
@@ -490,7 +500,7 @@ class MembershipStateMachine {
     let pause = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#failures, 10)) * (0.5 + Math.random() / 2);
     // Timeouts are spread already.
     if (this.#failures === 1 && now < sent + timeout) pause = Math.max(pause, this.#spread(now));
-    const left = this.grant ? this.grant.end - now : Infinity;
+    const left = this.grant ? this.grant.writesEnd - now : Infinity;
     this.due = now + Math.max(MIN_PAUSE / 2, Math.min(pause + Math.min(delay, MAX_RETRY_AFTER), left / 8));
   }
 }

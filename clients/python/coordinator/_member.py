@@ -80,7 +80,7 @@ class Lease:
             seen = member._changes.count
             if member._is_written(write):
                 return
-            member._changes.wait(seen, min(_CHECK, max(_WRITE_POLL, self._grant.end - member._clock())))
+            member._changes.wait(seen, min(_CHECK, max(_WRITE_POLL, self._grant.writes_end - member._clock())))
 
     @property
     def signed_token(self) -> Optional[str]:
@@ -509,7 +509,7 @@ class Member:
                 pause = self._machine.due - self._clock()
                 if request:
                     self._transport.prepare(request)
-                elif self._machine.grant and self._clock() >= self._machine.grant.end:
+                elif self._machine.grant and self._clock() >= self._machine.grant.end and not self._machine.grant.writes:
                     pause = _CHECK  # until the work has stopped
             if request is None:
                 self._changes.wait(seen, min(pause, _CHECK))

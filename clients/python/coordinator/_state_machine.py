@@ -47,7 +47,12 @@ class Grant:
         self.checkpoints = Checkpoints()
         self.writes = CheckpointQueue()
         self.releases = False  # the work has ended without having been asked to
+        self.replaced_end = 0.0  # `end` before another run replaced this one; the cluster still accepts its writes
         self._progress_deadline = progress_deadline
+
+    @property
+    def writes_end(self) -> float:
+        return max(self.end, self.replaced_end)
 
     def must_stop(self, now: float) -> bool:
         return self.stop or now >= self.end or now >= self.stalls
@@ -150,10 +155,10 @@ class MembershipStateMachine:
         self._rests = 0  # in a row
 
     def next_request(self, now: float) -> Optional[Request]:
-        """Returns the request that is due, if any. Nothing is sent between the end of a lease and that of its work."""
+        """Returns the request that is due, if any. Only writes are sent between the end of a lease and that of its work."""
         self.expire(now)
         grant = self.grant
-        if self.over or self.in_flight or now < self.due or (grant and now >= grant.end):
+        if self.over or self.in_flight or now < self.due or (grant and now >= grant.end and not grant.writes):
             return None
         self._seq += 1  # for every attempt, also a retry
         body: Dict[str, Any] = dict(self._identity, seq=str(self._seq))
@@ -176,7 +181,7 @@ class MembershipStateMachine:
             if grant:
                 body["holdingEpoch"] = str(grant.epoch)
                 grant.writes.attach_to(body)
-                timeout = min(timeout, (grant.end - now) / 2)  # leaves time to try another node
+                timeout = min(timeout, (grant.writes_end - now) / 2)  # leaves time to try another node
             elif self._released:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
@@ -249,13 +254,14 @@ class MembershipStateMachine:
                 self._fit_at = now + 1
             grant.releases = not asked
             grant.end = min(grant.end, now + LEAVE_PATIENCE)  # for writes that still wait
+            grant.replaced_end = min(grant.replaced_end, now + LEAVE_PATIENCE)
             self.expire(now)
 
     def write(self, now: float, write: Write) -> None:
         """Sends a write of checkpoints after the earlier ones, if its epoch is held."""
         self.expire(now)
         grant = self.grant
-        if not grant or grant.epoch != write.epoch or grant.stopped or now >= grant.end:
+        if not grant or grant.epoch != write.epoch or grant.stopped or now >= grant.writes_end:
             write.end(not_primary(write.epoch))
             return
         grant.writes.add(write)
@@ -340,7 +346,7 @@ class MembershipStateMachine:
         if grant and now >= grant.end and not grant.stop:
             self._log.warning("%s: the lease has ended", self._name)
             grant.stop = True
-        if grant and now >= grant.end:
+        if grant and now >= grant.writes_end:
             grant.writes.lease_ended()
         if grant and grant.stopped and not grant.writes:
             self._released = grant.epoch if grant.releases else 0
@@ -394,7 +400,8 @@ class MembershipStateMachine:
     def _end(self, now: float) -> None:
         if self.grant:
             self.grant.stop, self.grant.end = True, min(self.grant.end, now)
-            self.grant.writes.lease_ended()
+            if now >= self.grant.writes_end:
+                self.grant.writes.lease_ended()
 
     def _apply(self, now: float, request: Request, response: Response) -> None:
         self.expire(now)
@@ -416,10 +423,12 @@ class MembershipStateMachine:
         self._challenges = self._challenges + 1 if challenged else 0
         self._notice(response.notice)
         if self.grant:
-            if response.checkpoints and response.epoch == self.grant.epoch:  # before a writer continues
+            if response.checkpoints and (response.epoch == self.grant.epoch or response.write_outcome == "CONFIRMED"):
                 self.grant.checkpoints = response.checkpoints
             self.grant.writes.answered(response.epoch, response.write_outcome, response.write_message)
         if response.role == "ROLE_SUPERSEDED":
+            if self.grant and response.reason == "ROLE_REASON_REPLACED":
+                self.grant.replaced_end = self.grant.writes_end
             self._end(now)
             self._superseded = True
             self.leave(now)  # so that the next run needn't wait for the end of this run's lease
@@ -505,7 +514,7 @@ class MembershipStateMachine:
         pause = min(MAX_PAUSE, MIN_PAUSE * 2 ** min(self._failures, 10)) * random.uniform(0.5, 1)
         if self._failures == 1 and request and now < request.sent + request.timeout:  # timeouts are spread already
             pause = max(pause, self._spread(now))
-        left = self.grant.end - now if self.grant else math.inf
+        left = self.grant.writes_end - now if self.grant else math.inf
         self.due = now + max(MIN_PAUSE / 2, min(pause + min(delay, MAX_RETRY_AFTER), left / 8))
 
 

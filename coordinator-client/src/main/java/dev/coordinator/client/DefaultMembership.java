@@ -137,8 +137,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
             LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
         }
         String notice = response.getLeaseTtlNotice();
-        leaseTtlNotice = notice;
         if (!notice.isEmpty() && loggedNotices.size() < MAX_NOTICES && loggedNotices.add(notice)) {
+            leaseTtlNotice = notice;
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceRun, notice);
         }
         apply(now -> {
@@ -228,7 +228,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         // Reads the clock itself, so that it returns at the end of the lease even if the event loop doesn't run.
         boolean waits = true;
         while (!result.isDone() && waits) {
-            waits = holds(epoch); // One more round after that, in which the event loop may know the result.
+            waits = canWrite(epoch); // One more round after that, in which the event loop may know the result.
             try {
                 eventLoop.await(result, MAX_HOLDER_SLEEP);
             } catch (InterruptedException e) {
@@ -265,7 +265,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             return CompletableFuture.failedFuture(e);
         }
         pendingWrites.add(write);
-        if (holds(epoch)) {
+        if (canWrite(epoch)) {
             eventLoop.execute(() -> apply(now -> stateMachine.write(now, write)));
         } else {
             endWrite(write, Optional.of(CheckpointException.notPrimary(epoch)));
@@ -279,8 +279,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
                 write.result()::completeExceptionally, () -> write.result().complete(null));
     }
 
-    private boolean holds(Epoch epoch) {
-        return lease().filter(lease -> lease.epoch().equals(epoch)).isPresent();
+    private boolean canWrite(Epoch epoch) {
+        try {
+            return snapshot.canWrite(epoch, clock.read());
+        } catch (UncheckedIOException e) {
+            return false;
+        }
     }
 
     @Override
@@ -503,7 +507,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             isLeaving = true;
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceRun, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
-        } else if (effect instanceof Effect.Rejected rejected) {
+        } else if (effect instanceof Effect.NeverAccepted rejected) {
             listenerNotifier.notifyRejected(rejected.message());
             LOG.log(
                     Level.ERROR,

@@ -140,7 +140,7 @@ public interface Membership extends AutoCloseable {
     /** Returns the state of this membership for health pages and logs. Use {@link #isPrimary()} for decisions. */
     MemberStatus status();
 
-    /** Returns why the pool doesn't use {@link Member#leaseTtl()}, by the latest response; empty if it does. */
+    /** Returns the latest new reason that the cluster gave for not using {@link Member#leaseTtl()}; empty if it gave none. */
     default Optional<String> leaseTtlNotice() {
         return Optional.empty();
     }

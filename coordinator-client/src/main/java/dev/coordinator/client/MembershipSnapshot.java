@@ -10,14 +10,21 @@ record MembershipSnapshot(
         MemberStatus status,
         boolean registered,
         SignedToken signedToken,
-        EpochCheckpoints checkpoints) {
+        EpochCheckpoints checkpoints,
+        Optional<LocalLease.HeldLease> writable) {
 
     static final MembershipSnapshot INITIAL = new MembershipSnapshot(
-            Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE, EpochCheckpoints.NONE);
+            Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE, EpochCheckpoints.NONE, Optional.empty());
 
     /** Returns the lease if it has not ended at this time. */
     Optional<LocalLease.HeldLease> heldAt(LeaseTime now) {
         return held.filter(holding -> !now.isPast(holding.end()));
+    }
+
+    /** Whether checkpoints may still be written in this epoch. */
+    boolean canWrite(Epoch epoch, LeaseTime now) {
+        return writable.filter(lease -> lease.epoch().equals(epoch) && !now.isPast(lease.end()))
+                .isPresent();
     }
 
     /** Whether the application may still start in this epoch. */
@@ -32,9 +39,9 @@ record MembershipSnapshot(
 
         static final EpochCheckpoints NONE = new EpochCheckpoints(0, Checkpoints.NONE);
 
-        static EpochCheckpoints of(CheckInResponse response) {
+        static EpochCheckpoints of(long epoch, CheckInResponse response) {
             return new EpochCheckpoints(
-                    response.getEpoch(),
+                    epoch,
                     new Checkpoints(
                             response.getCheckpoints().getValuesMap(),
                             response.getCheckpoints().getMayBeOld()));

@@ -35,8 +35,8 @@ import java.util.TreeMap;
  * moment when its request was created (S3).
  * <li>The end of a lease only moves later.
  * <li>An epoch that has ended never returns.
- * <li>No request is sent between the end of a lease and the moment when the application has stopped, and none after the
- * membership has ended.
+ * <li>No request is sent between the end of a lease and the moment when the application has stopped, except the writes of
+ * a replaced run, and none after the membership has ended.
  * <li>Checkpoints are written only in the epoch that is held, and before the lease is released.
  * </ul>
  */
@@ -77,6 +77,9 @@ final class MembershipStateMachine {
     private boolean stopsAfterWrites;
     /** The cluster can never accept the reported state. Nothing is sent until it changes. */
     private boolean invalid;
+
+    /** Lease that has ended here because another run has replaced this one. The cluster still accepts its writes. */
+    private Optional<HeldLease> replacedLease = Optional.empty();
 
     private boolean superseded;
     private boolean leaving;
@@ -169,12 +172,16 @@ final class MembershipStateMachine {
 
     List<Effect> write(LeaseTime now, PendingWrite write) {
         expireLease(now);
-        if (localLease instanceof HeldLease held && held.epoch().equals(write.epoch()) && !stopsAfterWrites) {
+        if (writableLease().filter(held -> held.epoch().equals(write.epoch())).isPresent() && !stopsAfterWrites) {
             writes.add(write);
         } else {
             writes.fail(write, CheckpointException.notPrimary(write.epoch()));
         }
         return takeEffects(now);
+    }
+
+    private Optional<HeldLease> writableLease() {
+        return localLease instanceof HeldLease held ? Optional.of(held) : replacedLease;
     }
 
     boolean carriesWrite(long seq) {
@@ -256,6 +263,7 @@ final class MembershipStateMachine {
             sendRequest(now);
         } else if (stopsAfterWrites && writes.isEmpty()) {
             stopsAfterWrites = false;
+            replacedLease = Optional.empty();
             if (localLease instanceof HeldLease held) {
                 localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
             } else if (localLease instanceof Stopping stopping) {
@@ -296,6 +304,7 @@ final class MembershipStateMachine {
         if (!ended) {
             effects.removeIf(Effect.Send.class::isInstance);
             endLease(reason);
+            endReplacedLease();
             terminate();
         }
         return takeEffects();
@@ -308,9 +317,15 @@ final class MembershipStateMachine {
                         status.withRole(held.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING),
                         proof.isRegistered(),
                         signedToken,
-                        checkpoints)
+                        checkpoints,
+                        writableLease())
                 : new MembershipSnapshot(
-                        Optional.empty(), statusWithoutLease(), proof.isRegistered(), signedToken, checkpoints);
+                        Optional.empty(),
+                        statusWithoutLease(),
+                        proof.isRegistered(),
+                        signedToken,
+                        checkpoints,
+                        writableLease());
     }
 
     /** The last response may still name this instance, whose lease has ended since. */
@@ -322,11 +337,15 @@ final class MembershipStateMachine {
     }
 
     ClockDeadline nextWake() {
-        if (ended || invalid || localLease instanceof Stopping) {
+        if (ended || invalid || isSilent()) {
             return ClockDeadline.NEVER;
         }
         ClockDeadline next = checkInSchedule.next().orEarlier(workDeadline());
-        return localLease instanceof HeldLease held ? next.orEarlier(held.end()) : next;
+        return writableLease().map(held -> next.orEarlier(held.end())).orElse(next);
+    }
+
+    private boolean isSilent() {
+        return localLease instanceof Stopping && writes.isEmpty();
     }
 
     private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
@@ -334,6 +353,10 @@ final class MembershipStateMachine {
         writes.responseReceived(response);
         if (inFlightRequests.isLatest(attempt.seq())) {
             checkInSchedule.responseReceived(now, ResponseValidator.checkInDelay(response));
+        }
+        if (response.hasCheckpoints()
+                && (response.getEpoch() == checkpoints.epoch() || response.hasCheckpointWrite())) {
+            checkpoints = EpochCheckpoints.of(checkpoints.epoch(), response);
         }
         switch (response.getRole()) {
             case ROLE_PRIMARY, ROLE_DRAINING -> applyPrimary(now, attempt, response);
@@ -365,9 +388,6 @@ final class MembershipStateMachine {
         ClockDeadline end = attempt.startedAt().after(valid);
         if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
             localLease = held.extendedTo(end);
-            if (response.hasCheckpoints()) {
-                checkpoints = EpochCheckpoints.of(response);
-            }
             if (ResponseValidator.requestsStepDown(response)) {
                 requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
             } else {
@@ -381,7 +401,7 @@ final class MembershipStateMachine {
         } else if (!now.isPast(end)) {
             endLease(StandbyReason.EPOCH_ENDED);
             progressDeadline.restart(now);
-            checkpoints = EpochCheckpoints.of(response);
+            checkpoints = EpochCheckpoints.of(epoch.number(), response);
             startLease(epoch, end);
         } else if (!valid.isZero()) {
             checkInSchedule.expedite(now);
@@ -428,6 +448,12 @@ final class MembershipStateMachine {
 
     /** Leaves when the application has stopped, so that the next run needn't wait for the end of this run's lease. */
     private void applySuperseded(LeaseTime now, CheckInResponse response) {
+        if (superseded) {
+            return;
+        }
+        if (localLease instanceof HeldLease held && response.getReason() == RoleReason.ROLE_REASON_REPLACED) {
+            replacedLease = Optional.of(held);
+        }
         superseded = true;
         leaving = true;
         inFlightRequests.clear();
@@ -451,7 +477,7 @@ final class MembershipStateMachine {
                 && attempt.version() == version) {
             invalid = true;
             checkInSchedule.requestFailed(ClockDeadline.NEVER);
-            effects.add(new Effect.Rejected(rejection.message()));
+            effects.add(new Effect.NeverAccepted(rejection.message()));
         } else if (requestFailure instanceof RequestFailure.PermanentRejection) {
             retryLater(now, REJECTED_RETRY_DELAY);
             effects.add(new Effect.SwitchEndpoint(false));
@@ -507,13 +533,23 @@ final class MembershipStateMachine {
         if (localLease instanceof HeldLease held && now.isPast(held.end())) {
             endLease(StandbyReason.LEASE_ENDED);
         }
+        if (replacedLease.filter(held -> now.isPast(held.end())).isPresent()) {
+            endReplacedLease();
+        }
+    }
+
+    private void endReplacedLease() {
+        replacedLease.ifPresent(held -> writes.leaseEnded(held.epoch()));
+        replacedLease = Optional.empty();
     }
 
     /** Ends the lease at once, and stops the application unless that was already requested. */
     private void endLease(StandbyReason reason) {
         if (localLease instanceof HeldLease held) {
             localLease = new Stopping(held.epoch());
-            writes.leaseEnded(held.epoch());
+            if (replacedLease.isEmpty()) {
+                writes.leaseEnded(held.epoch());
+            }
             if (held.intent() == Intent.STAY) {
                 stopApplication(held.epoch(), reason);
             }
@@ -558,15 +594,15 @@ final class MembershipStateMachine {
     }
 
     private void sendRequest(LeaseTime now) {
-        if (ended || invalid || localLease instanceof Stopping) {
+        if (ended || invalid || isSilent()) {
             return;
         }
-        if (superseded && checkInSchedule.failures() >= MAX_SUPERSEDED_LEAVES) {
+        boolean isLeave = leaving && writableLease().isEmpty();
+        if (isLeave && superseded && checkInSchedule.failures() >= MAX_SUPERSEDED_LEAVES) {
             terminate();
             return;
         }
-        LeaseReport leaseReport = localLease.report();
-        boolean isLeave = leaving && !(localLease instanceof HeldLease);
+        LeaseReport leaseReport = replacedLease.map(HeldLease::report).orElseGet(localLease::report);
         long validHandle = handleVersion == version ? handle : 0;
         SentRequest attempt =
                 inFlightRequests.begin(now, isLeave ? new LeaseReport.NotHolding() : leaseReport, validHandle, version);
@@ -696,7 +732,7 @@ final class MembershipStateMachine {
         record Superseded(Successor successor) implements Effect {}
 
         /** Notifies the application that the cluster can never accept what this instance reports. */
-        record Rejected(String message) implements Effect {}
+        record NeverAccepted(String message) implements Effect {}
 
         /** Completes a write of checkpoints, which is confirmed if there is no failure. */
         record WriteEnded(PendingWrite write, Optional<CheckpointException> failure) implements Effect {}

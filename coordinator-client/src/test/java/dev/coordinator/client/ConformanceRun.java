@@ -354,7 +354,7 @@ final class ConformanceRun {
                 written.set(
                         writes.indexOf(end.write()),
                         end.failure().map(failure -> failure.reason().name()).orElse("CONFIRMED"));
-            } else if (effect instanceof Effect.Rejected) {
+            } else if (effect instanceof Effect.NeverAccepted) {
                 rejected = true;
             } else if (effect instanceof Effect.Ended) {
                 ended = true;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,9 +57,13 @@ final class SettingsTest {
                         "coordinator.instance-id=ledger-1",
                         "coordinator.address=10.0.0.7:80",
                         "coordinator.priority=10",
+                        "coordinator.lease-ttl=20s",
+                        "coordinator.spread=true",
                         "coordinator.labels.zone=a")
                 .run(context -> assertThat(context.getBean(Membership.class).member())
-                        .isEqualTo(new Member("ledger", "ledger-1", "10.0.0.7:80", 10, Map.of("zone", "a"))));
+                        .isEqualTo(new Member("ledger", "ledger-1", "10.0.0.7:80", 10, Map.of("zone", "a"))
+                                .leaseTtl(Duration.ofSeconds(20))
+                                .spread(true)));
     }
 
     @ParameterizedTest
@@ -69,6 +74,7 @@ final class SettingsTest {
                     coordinator.instance-id=/a         | coordinator.instance-id is wrong: instanceId must be 1 to 128 of
                     coordinator.priority=1000001       | coordinator.priority is wrong: priority must be from -1000000 to
                     coordinator.labels.a=${long}       | coordinator.labels is wrong: label a must be at most 256
+                    coordinator.lease-ttl=20           | coordinator.lease-ttl is wrong: leaseTtl must be from 1 s to 3 h
                     coordinator.attempt-timeout=1ms    | coordinator.attempt-timeout is wrong: attemptTimeout must be from
                     coordinator.stop-timeout=2h        | coordinator.stop-timeout is wrong: closeTimeout must be from
                     coordinator.tls.ca=missing.crt     | coordinator.tls is wrong: missing.crt

@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult;
@@ -17,12 +18,14 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.Successor;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -47,10 +50,15 @@ final class CheckInMapper {
                         request.getPriority(),
                         request.getAddress(),
                         new TreeMap<>(request.getLabelsMap()),
-                        Info.NONE),
+                        Info.NONE,
+                        request.getLeaseTtlMs()),
                 request.hasHoldingEpoch() ? ReportedEpoch.of(request.getHoldingEpoch()) : ReportedEpoch.UNSPECIFIED,
                 request.getRelease(),
-                true);
+                true,
+                Optional.of(request.getCheckpointWrite())
+                        .filter(write -> request.hasCheckpointWrite())
+                        .map(write -> new CheckpointWrite(write.getEpoch(), write.getValuesMap())),
+                0);
     }
 
     static Command command(LeaveRequest request) {
@@ -75,7 +83,18 @@ final class CheckInMapper {
                 .setStepDownWithinMs(result.stepDownWithinMillis().orElse(0))
                 .setPaused(result.paused())
                 .setSeq(result.seq())
-                .setNonce(result.nonce());
+                .setNonce(result.nonce())
+                .setLeaseTtlNotice(result.extras().leaseTtlNotice());
+        result.extras()
+                .checkpoints()
+                .ifPresent(view -> response.getCheckpointsBuilder()
+                        .putAllValues(view.values())
+                        .setMayBeOld(view.mayBeOld()));
+        result.extras()
+                .write()
+                .ifPresent(write -> response.getCheckpointWriteBuilder()
+                        .setOutcome(CheckpointOutcome.valueOf("CHECKPOINT_OUTCOME_" + write.outcome()))
+                        .setMessage(write.message()));
         result.nextInLine().forEach(next -> response.addNextInLine(next.value()));
         result.primary().ifPresent(primary -> response.setPrimary(primary(primary)));
         result.supersededBy()

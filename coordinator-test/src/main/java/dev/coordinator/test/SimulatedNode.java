@@ -72,7 +72,7 @@ final class SimulatedNode {
      *
      * @param stream receives requests to check in now; empty after a single call
      */
-    private record InstanceConnection(SimulatedProcess process, Optional<Responses> stream) {}
+    private record InstanceConnection(SimulatedProcess process, long incarnation, Optional<Responses> stream) {}
 
     /** Receiver of the requests of a call. */
     @FunctionalInterface
@@ -113,6 +113,10 @@ final class SimulatedNode {
         return rules.view(pool).flatMap(PoolView::primary).map(any -> primaries.get(pool));
     }
 
+    Map<String, String> checkpoints(PoolName pool) {
+        return rules.checkpoints(pool).map(view -> Map.copyOf(view.values())).orElse(Map.of());
+    }
+
     CommandResult operate(PoolName pool, Operation operation) {
         return decide(new Command.Operate(pool, operation, new Requester("test", "")));
     }
@@ -144,7 +148,7 @@ final class SimulatedNode {
                 SessionResponse.Builder response = SessionResponse.newBuilder().setId(message.getId());
                 Message decided = message.hasLeave()
                         ? leave(message.getLeave())
-                        : checkIn(message.getCheckIn(), new InstanceConnection(process, Optional.of(responses)));
+                        : checkIn(message.getCheckIn(), process, Optional.of(responses));
                 if (decided instanceof CheckInResponse checkedIn) {
                     response.setCheckIn(checkedIn);
                 } else if (decided instanceof LeaveResponse left) {
@@ -155,9 +159,7 @@ final class SimulatedNode {
                 responses.received(response.build().toByteArray());
             }
             case SERVICE + "CheckIn" ->
-                respond(
-                        responses,
-                        checkIn(CheckInRequest.parseFrom(request), new InstanceConnection(process, Optional.empty())));
+                respond(responses, checkIn(CheckInRequest.parseFrom(request), process, Optional.empty()));
             case SERVICE + "Leave" -> respond(responses, leave(LeaveRequest.parseFrom(request)));
             default -> throw new IllegalStateException("the simulated node has no method " + method);
         }
@@ -173,9 +175,14 @@ final class SimulatedNode {
     }
 
     /** Returns the response or a status. */
-    private Message checkIn(CheckInRequest request, InstanceConnection session) {
+    private Message checkIn(CheckInRequest request, SimulatedProcess process, Optional<Responses> stream) {
+        InstanceConnection session = new InstanceConnection(process, request.getIncarnation(), stream);
         CommandResult result = apply(List.of(CheckInMapper.command(request))).get(0);
         if (result instanceof CommandResult.CheckInResult checkedIn) {
+            // Before the session of the new run takes the place of the replaced one.
+            changes.stream()
+                    .filter(change -> change.kind() == ChangeKind.SEAT_TAKEN)
+                    .forEach(this::nudge);
             if (checkedIn.role() != Role.SUPERSEDED && checkedIn.nonce() == 0) {
                 sessions.put(new PoolInstance(checkedIn.pool(), checkedIn.instance()), session);
             }
@@ -191,7 +198,10 @@ final class SimulatedNode {
     private Message leave(LeaveRequest request) {
         CommandResult result = decide(CheckInMapper.command(request));
         if (result instanceof CommandResult.Left left) {
-            sessions.remove(new PoolInstance(new PoolName(request.getPool()), InstanceId.of(request.getInstanceId())));
+            // A replaced run doesn't remove the session of its successor.
+            sessions.computeIfPresent(
+                    new PoolInstance(new PoolName(request.getPool()), InstanceId.of(request.getInstanceId())),
+                    (instance, session) -> session.incarnation() == request.getIncarnation() ? null : session);
             return LeaveResponse.newBuilder()
                     .setEndedEpoch(left.ended().map(LeaseEpoch::number).orElse(0L))
                     .build();
@@ -214,18 +224,20 @@ final class SimulatedNode {
     private void sendNudges() {
         List<Change> latest = List.copyOf(changes);
         changes.clear();
-        latest.stream().filter(Change::needsImmediateCheckIn).forEach(change -> {
-            Optional<InstanceId> concerned = change.kind() == ChangeKind.DRAINING ? change.from() : change.to();
-            concerned
-                    .map(instance -> sessions.get(new PoolInstance(change.pool(), instance)))
-                    .flatMap(InstanceConnection::stream)
-                    .ifPresent(stream -> stream.received(SessionResponse.newBuilder()
-                            .setNudge(Nudge.newBuilder()
-                                    .setPool(change.pool().value())
-                                    .setInstanceId(concerned.orElseThrow().value()))
-                            .build()
-                            .toByteArray()));
-        });
+        latest.stream().filter(Change::needsImmediateCheckIn).forEach(this::nudge);
+    }
+
+    private void nudge(Change change) {
+        Optional<InstanceId> concerned = change.kind() == ChangeKind.DRAINING ? change.from() : change.to();
+        concerned
+                .map(instance -> sessions.get(new PoolInstance(change.pool(), instance)))
+                .flatMap(InstanceConnection::stream)
+                .ifPresent(stream -> stream.received(SessionResponse.newBuilder()
+                        .setNudge(Nudge.newBuilder()
+                                .setPool(change.pool().value())
+                                .setInstanceId(concerned.orElseThrow().value()))
+                        .build()
+                        .toByteArray()));
     }
 
     private long millis() {

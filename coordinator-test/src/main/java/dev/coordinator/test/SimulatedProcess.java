@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
@@ -153,13 +154,19 @@ final class SimulatedProcess implements EventLoop, Network {
     }
 
     @Override
-    public void await(CompletableFuture<?> completed, Duration timeout) throws TimeoutException {
+    public void await(CompletableFuture<?> completed, Duration timeout)
+            throws InterruptedException, ExecutionException, TimeoutException {
         if (crashed) {
+            return;
+        }
+        if (Thread.currentThread() instanceof TaskThread thread && taskThreads.contains(thread)) {
+            thread.await(completed);
             return;
         }
         if (frozen) {
             throw new IllegalStateException("the client \"" + name
-                    + "\" can't be closed while it is frozen: call wake(\"" + name + "\") first");
+                    + "\" can't be closed, and can't write checkpoints, while it is frozen: call wake(\"" + name
+                    + "\") first");
         }
         time.run(timeout, completed::isDone);
         if (!completed.isDone()) {

@@ -1,19 +1,24 @@
 package dev.coordinator.test;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Thread that runs a task of the primary. It runs in real time, so simulated time must not pass between its start and
- * that of the task, nor between its interrupt and its end.
+ * that of the task, nor between its interrupt and its end, except while it waits for a write of checkpoints.
  */
 final class TaskThread extends Thread {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(1);
 
     private final CountDownLatch started = new CountDownLatch(1);
     private volatile boolean mustEnd;
+    private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
 
     TaskThread(Runnable job) {
         super(job);
@@ -24,10 +29,20 @@ final class TaskThread extends Thread {
         started.countDown();
     }
 
+    /** Blocks this thread for a moment of real time, in which another thread may let simulated time pass. */
+    void await(CompletableFuture<?> result) throws InterruptedException, ExecutionException, TimeoutException {
+        awaited = result;
+        result.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     @Override
     public void interrupt() {
         mustEnd = true;
         super.interrupt();
+    }
+
+    private boolean runs() {
+        return isAlive() && awaited.isDone();
     }
 
     /**
@@ -44,8 +59,11 @@ final class TaskThread extends Thread {
                 throw new IllegalStateException("the thread " + getName() + " did not start within " + MAX_WAIT);
             }
             if (mustEnd) {
-                join(MAX_WAIT.toMillis());
-                if (isAlive()) {
+                long begin = System.nanoTime();
+                while (runs() && System.nanoTime() - begin < MAX_WAIT.toNanos()) {
+                    join(POLL.toMillis());
+                }
+                if (runs()) {
                     throw new IllegalStateException("the task of whilePrimary on the thread " + getName()
                             + " was interrupted, because it must stop, and still runs after " + MAX_WAIT.toSeconds()
                             + " s of real time. Let it return when it is interrupted. To test an application that"

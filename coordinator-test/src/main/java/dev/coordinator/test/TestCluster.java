@@ -20,6 +20,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +41,7 @@ import java.util.stream.Collectors;
  *
  * <p>With JUnit, use {@link TestClusterExtension}, which closes the cluster after each test.
  *
- * <p><b>Time passes only in {@link #advance} and {@link #makePrimary}</b>, and while a client is closed. They call the
+ * <p><b>Time passes only in {@link #advance} and {@link #makePrimary}</b>, and while a client is closed or the test writes checkpoints. They call the
  * listeners on the thread of the test, in the order in which it happens in reality, and return when all of them have
  * returned. So a test needs no waiting, and has the same result each time. A listener may call {@link #advance} itself:
  * that is the time that it needs.
@@ -55,6 +58,20 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     private static final Duration ROUND_TRIP = SimulatedProcess.LATENCY.multipliedBy(4);
 
     private static final Duration MAX_SWITCHOVER = Duration.ofMinutes(5);
+    private static final Duration MAX_REAL_WAIT = Duration.ofSeconds(30);
+
+    /** Creates a pool, and changes none of its settings. */
+    private static final SettingsOverrides KEEPS_POOL = new SettingsOverrides(
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            OptionalInt.of(1),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            OptionalLong.empty());
 
     private final VirtualTime time = new VirtualTime(this::awaitTasks);
     private final Random random;
@@ -104,6 +121,48 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
                     + " To test an application that stops slowly, use a PrimaryListener");
         }
         time.run(duration, () -> false);
+    }
+
+    /**
+     * Lets time pass about as fast as real time until a condition is met. Use it to wait for a task of {@code
+     * whilePrimary} that writes checkpoints: its writes complete only while time passes.
+     *
+     * @throws IllegalStateException after 30 seconds
+     */
+    public void advanceUntil(BooleanSupplier condition) {
+        long begin = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - begin > MAX_REAL_WAIT.toNanos()) {
+                throw new IllegalStateException(
+                        "the condition isn't met after " + MAX_REAL_WAIT.toSeconds() + " s of real time");
+            }
+            advance(SimulatedProcess.LATENCY);
+            LockSupport.parkNanos(SimulatedProcess.LATENCY.toNanos());
+        }
+    }
+
+    /** Returns the checkpoints of a pool, by the state of the cluster. */
+    public Map<String, String> checkpoints(String pool) {
+        return node.checkpoints(new PoolName(pool));
+    }
+
+    /**
+     * Sets checkpoints as an operator does, also before any instance has joined. An empty value removes its name.
+     *
+     * @throws IllegalArgumentException if a real cluster would reject them
+     */
+    public void setCheckpoints(String pool, Map<String, String> values) {
+        requireNodes();
+        Command update =
+                new Command.UpdateCheckpoints(new PoolName(pool), new TreeMap<>(values), false, Requester.NONE);
+        CommandResult result = node.decide(update);
+        if (result instanceof CommandResult.Rejected rejected && rejected.reason() == RejectionReason.UNKNOWN_POOL) {
+            node.decide(new Command.SetPoolSettings(new PoolName(pool), KEEPS_POOL, Requester.NONE));
+            result = node.decide(update);
+        }
+        if (result instanceof CommandResult.Rejected rejected) {
+            throw new IllegalArgumentException("the cluster rejects these checkpoints: " + describe(rejected));
+        }
     }
 
     /**

@@ -51,6 +51,10 @@ public final class DevNode implements AutoCloseable {
         return "http://127.0.0.1:" + http;
     }
 
+    public String grpcAddress() {
+        return "127.0.0.1:" + configuration.api().listen().port();
+    }
+
     public int dnsPort() {
         return configuration.dns().listen().orElseThrow().port();
     }
