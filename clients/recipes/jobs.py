@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A scheduled job whose runs are done or reported; see docs/guide/jobs.md. Start it on several hosts: jobs.py INSTANCE SECONDS"""
+"""A scheduled job whose runs are done or reported; see docs/guide/jobs.md. On each host: jobs.py INSTANCE SECONDS"""
 import json
 import logging
 import signal

@@ -1,6 +1,6 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.job.JobSchedule;
+import dev.coordinator.client.internal.job.JobSchedule;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;

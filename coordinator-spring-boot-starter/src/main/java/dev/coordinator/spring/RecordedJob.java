@@ -2,8 +2,8 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.job.JobDefinition;
-import dev.coordinator.client.job.JobRunner;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.client.internal.job.JobRunner;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;

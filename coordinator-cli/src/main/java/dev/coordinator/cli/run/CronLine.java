@@ -6,7 +6,7 @@ import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import dev.coordinator.client.job.JobSchedule;
+import dev.coordinator.client.internal.job.JobSchedule;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

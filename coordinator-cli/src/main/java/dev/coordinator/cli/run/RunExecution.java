@@ -12,7 +12,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.job.JobRunner;
+import dev.coordinator.client.internal.job.JobRunner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.client.job.JobDefinition;
+import dev.coordinator.client.internal.job.JobDefinition;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;

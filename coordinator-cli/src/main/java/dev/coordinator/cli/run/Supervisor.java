@@ -9,7 +9,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
-import dev.coordinator.client.job.JobRunner;
+import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;

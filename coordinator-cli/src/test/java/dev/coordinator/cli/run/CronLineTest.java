@@ -3,7 +3,7 @@ package dev.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.coordinator.client.job.JobSchedule;
+import dev.coordinator.client.internal.job.JobSchedule;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;

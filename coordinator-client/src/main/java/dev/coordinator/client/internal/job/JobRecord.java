@@ -1,11 +1,11 @@
-package dev.coordinator.client.job;
+package dev.coordinator.client.internal.job;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.coordinator.client.job.UsedTimes.TimeRange;
+import dev.coordinator.client.internal.job.UsedTimes.TimeRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package dev.coordinator.client.job;
+package dev.coordinator.client.internal.job;
 
 import java.time.Duration;
 import java.time.Instant;

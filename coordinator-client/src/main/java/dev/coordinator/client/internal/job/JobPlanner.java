@@ -1,7 +1,7 @@
-package dev.coordinator.client.job;
+package dev.coordinator.client.internal.job;
 
-import dev.coordinator.client.job.JobRecord.LastRun;
-import dev.coordinator.client.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.JobRecord.LastRun;
+import dev.coordinator.client.internal.job.JobRecord.RunResult;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package dev.coordinator.client.job;
+package dev.coordinator.client.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.client.job.JobPlanner.JobStep;
-import dev.coordinator.client.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.JobPlanner.JobStep;
+import dev.coordinator.client.internal.job.JobRecord.RunResult;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
-package dev.coordinator.client.job;
+package dev.coordinator.client.internal.job;
 
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.job.JobPlanner.JobStep;
-import dev.coordinator.client.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.JobPlanner.JobStep;
+import dev.coordinator.client.internal.job.JobRecord.RunResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
