@@ -13,17 +13,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The guides to the clients in other languages show parts of programs that tests run. */
+/** The recipes and the guide to the clients in other languages show parts of programs that tests run. */
 final class ClientGuidesTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path GUIDES = ROOT.resolve("docs/guide");
     private static final Pattern CODE =
-            Pattern.compile("(?:<!-- (\\S+) -->\\n)?```(?:python|js|go)\\n(.*?)```", Pattern.DOTALL);
+            Pattern.compile("(?:<!-- (\\S+) -->\\n)?```(?:python|js|go|java)\\n(.*?)```", Pattern.DOTALL);
 
     /** {@code <!-- FILE -->} before a block names the file that contains it. */
     @ParameterizedTest
-    @ValueSource(strings = {"checkpoints.md", "clients.md", "recipes.md"})
+    @ValueSource(strings = {"checkpoints.md", "clients.md", "migrate.md", "recipes.md"})
     void codeIsPartOfATestedFile(String page) throws IOException {
         List<MatchResult> blocks =
                 CODE.matcher(Files.readString(GUIDES.resolve(page))).results().toList();

@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.recipes.RealNode;
+import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,15 +56,15 @@ final class FailoverIT {
 
     @Test
     void nextInstanceTakesOverFromAKilledOneAndHandsOverWhenItStops() throws Exception {
-        List<Integer> ports = freePorts(5);
-        String http = "http://127.0.0.1:" + ports.get(2);
-        startNode(ports);
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> get(http + "/readyz").statusCode() == 200);
-        shortenLeases(http + "/v1/pools/billing/settings");
-        Example boot3 = startExample(springBoot3(), ports.get(0), ports.get(3));
-        Example boot4 = startExample(System.getProperty("java.class.path"), ports.get(0), ports.get(4));
+        try (RealNode node = RealNode.start("../deploy/bin/coordinator-server", folder)) {
+            failOverAndStop(node);
+        }
+    }
+
+    private void failOverAndStop(RealNode node) throws Exception {
+        String http = node.url();
+        Example boot3 = startExample(springBoot3(), node);
+        Example boot4 = startExample(System.getProperty("java.class.path"), node);
         await().atMost(PATIENCE)
                 .ignoreExceptions()
                 .until(() -> Stream.of(roleOf(boot3), roleOf(boot4))
@@ -126,17 +128,8 @@ final class FailoverIT {
         return role.find() ? role.group(1) : health;
     }
 
-    private void startNode(List<Integer> ports) throws IOException {
-        start(
-                "../deploy/bin/coordinator-server",
-                "dev",
-                "--api-port=" + ports.get(0),
-                "--raft-port=" + ports.get(1),
-                "--http-port=" + ports.get(2),
-                "--data=" + folder.resolve("data"));
-    }
-
-    private Example startExample(String classPath, int api, int port) throws IOException {
+    private Example startExample(String classPath, RealNode node) throws IOException {
+        int port = FreePorts.draw();
         Process process = start(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -145,7 +138,7 @@ final class FailoverIT {
                 "-cp",
                 classPath,
                 InvoiceApplication.class.getName(),
-                "--coordinator.endpoints=127.0.0.1:" + api,
+                "--coordinator.endpoints=" + node.endpoint(),
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
                 "--invoices.ledger=" + folder.resolve(LEDGER));
@@ -177,32 +170,7 @@ final class FailoverIT {
                 Files.readString(STARTER.resolve("spring-boot-3.classpath")).strip());
     }
 
-    private void shortenLeases(String settings) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(settings))
-                .header("Content-Type", "application/json")
-                .method(
-                        "PATCH",
-                        HttpRequest.BodyPublishers.ofString("{\"checkInIntervalMs\": 1000, \"leaseTtlMs\": 5000}"))
-                .build();
-        assertThat(client.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
-                .isEqualTo(200);
-    }
-
     private HttpResponse<String> get(String url) throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 }
