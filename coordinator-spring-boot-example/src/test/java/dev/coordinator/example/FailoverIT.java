@@ -9,8 +9,6 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.recipes.RealNode;
 import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

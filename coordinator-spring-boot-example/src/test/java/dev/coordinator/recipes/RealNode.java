@@ -53,7 +53,8 @@ public final class RealNode implements AutoCloseable {
         try {
             long began = System.nanoTime();
             while (!node.respondsWith200("/readyz")) {
-                if (node.process.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - began > PATIENCE.toNanos()) {
+                if (node.process.waitFor(100, TimeUnit.MILLISECONDS)
+                        || System.nanoTime() - began > PATIENCE.toNanos()) {
                     throw new IOException("the node did not start: " + Files.readString(log));
                 }
             }

@@ -5,17 +5,42 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
-/** Init and destroy methods of a bean. Spring calls them without the wrapper, or while no instance is primary. */
+/** Setters, init and destroy methods of a bean. Spring calls them without the wrapper, or while no instance is primary. */
 final class BeanCallbacks {
 
+    private static final List<String> INJECTING = List.of(
+            "org.springframework.beans.factory.annotation.Autowired",
+            "org.springframework.beans.factory.annotation.Value",
+            "jakarta.annotation.Resource",
+            "jakarta.inject.Inject",
+            "javax.annotation.Resource",
+            "javax.inject.Inject");
+
     private BeanCallbacks() {}
+
+    /** Whether Spring calls the method to pass a dependency to the new bean. */
+    static boolean isInjection(Method method, Class<?> type) {
+        return INJECTING.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))
+                || ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                        .anyMatch(known -> isAwareSetter(method, known));
+    }
+
+    /** An application's interface can extend {@link Aware} and add methods for its own work. */
+    private static boolean isAwareSetter(Method method, Class<?> known) {
+        return Aware.class.isAssignableFrom(known)
+                && ((known.getName().startsWith("org.springframework.")
+                                && ClassUtils.hasMethod(known, method.getName(), method.getParameterTypes()))
+                        || Stream.of(known.getInterfaces()).anyMatch(parent -> isAwareSetter(method, parent)));
+    }
 
     static boolean includes(Method method, Class<?> type, Optional<AbstractBeanDefinition> definition) {
         List<Class<?>> parameters = List.of(method.getParameterTypes());

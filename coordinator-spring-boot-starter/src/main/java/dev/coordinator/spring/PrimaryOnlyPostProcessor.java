@@ -141,6 +141,13 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return SpringProxy.class.isAssignableFrom(type) ? type : super.determineBeanType(type, name);
     }
 
+    /** Rejects setters before they run. */
+    @Override
+    public boolean postProcessAfterInstantiation(Object bean, String name) {
+        boolean unused = isEligible(AopUtils.getTargetClass(bean));
+        return true;
+    }
+
     /** Rejects init methods before they run. */
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -272,6 +279,9 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         }
         if (CALLED_UNWRAPPED.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))) {
             return Optional.of("Spring can't intercept @PostConstruct and @PreDestroy. Use a PrimaryLifecycle");
+        }
+        if (BeanCallbacks.isInjection(method, targetClass)) {
+            return Optional.of("Spring calls it on every instance to inject a dependency. Use a PrimaryLifecycle");
         }
         if (isCalledAtStart(method)) {
             return Optional.of("no instance is primary yet when Spring calls it. Use an @EventListener for"

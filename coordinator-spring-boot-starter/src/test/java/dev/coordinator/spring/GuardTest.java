@@ -31,6 +31,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -75,6 +76,8 @@ final class GuardTest {
         "NamedInit, init or destroy method",
         "NamedDestroy, init or destroy method",
         "InferredDestroy, init or destroy method",
+        "Injected, to inject a dependency",
+        "ContextAware, to inject a dependency",
         "Suspending, a suspend function",
         "CircularListener, circular reference",
         "EpochFromRequest, Inject CurrentEpoch",
@@ -250,6 +253,22 @@ final class GuardTest {
         @Override
         public void afterPropertiesSet() {
             throw new AssertionError("it ran");
+        }
+    }
+
+    static class Injected {
+        @Autowired
+        @PrimaryOnly
+        public void migrate(Done done) {
+            done.steps().add("migrated");
+        }
+    }
+
+    static class ContextAware implements ApplicationContextAware {
+        @PrimaryOnly
+        @Override
+        public void setApplicationContext(ApplicationContext context) {
+            context.getBean(Done.class).steps().add("migrated");
         }
     }
 
