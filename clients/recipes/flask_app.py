@@ -1,6 +1,7 @@
 """Flask application with a background job, which runs in one worker of all hosts.
 
     gunicorn --workers 2 flask_app:app
+    INSTANCE=web-1 gunicorn --workers 1 --threads 8 flask_app:app
 
 Don't use --preload: the member would belong to gunicorn's master, and the workers couldn't read its status.
 """
@@ -24,7 +25,7 @@ def send_reminders(lease: Lease) -> None:
         lease.wait(10)
 
 
-instance = f"{socket.gethostname()}-{os.getpid()}"  # each worker is an instance
+instance = os.environ.get("INSTANCE") or f"{socket.gethostname()}-{os.getpid()}"  # each worker is an instance
 member = Member("reminders", instance, progress_deadline=60).start(send_reminders)
 
 

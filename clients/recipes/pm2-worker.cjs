@@ -3,9 +3,10 @@
 //     pm2 start pm2-worker.cjs --instances 2 --kill-timeout 15000
 'use strict';
 
+const { once } = require('node:events');
 const { hostname } = require('node:os');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Member } = require('coordinator-client');
+const { Member, SupersededError } = require('coordinator-client');
 
 /** @param {import('coordinator-client').Lease} lease */
 async function sendMail({ epoch, signal, progress }) {
@@ -16,7 +17,13 @@ async function sendMail({ epoch, signal, progress }) {
   }
 }
 
-// With the process id in the name, the old and the new process of `pm2 reload` are two instances.
-const member = new Member('mail', `${hostname()}-${process.pid}`, { progressDeadlineMs: 60_000 });
-for (const name of ['SIGTERM', 'SIGINT']) process.once(name, () => member.leave());
-member.run(sendMail, { retry: true }).then(() => process.exit());
+const member = new Member('mail', `${hostname()}-${process.env.NODE_APP_INSTANCE}`, { progressDeadlineMs: 60_000 });
+const stopping = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+stopping.then(() => member.leave());
+member
+  .run(sendMail, { retry: true })
+  .catch((error) => {
+    if (!(error instanceof SupersededError)) throw error;
+    return stopping; // Replaced by a reload. If it ended before pm2's signal, pm2 would start it again.
+  })
+  .then(() => process.exit());

@@ -2,7 +2,8 @@
 
     COORDINATOR_URLS=http://localhost:7402 python3 test_servers.py ServersTest.test_gunicorn
 
-The pools keep the default lease of two minutes. So a new primary within PATIENCE shows that the old one has left.
+The pools need the default lease of two minutes (dev --lease-ttl 120s). Then a new primary within PATIENCE shows that the
+old one has left.
 """
 import json
 import os
@@ -16,7 +17,7 @@ import unittest
 from contextlib import suppress
 from http.client import HTTPConnection
 from pathlib import Path
-from typing import Callable, Optional, Tuple, TypeVar
+from typing import Any, Callable, Dict, Optional, Tuple, TypeVar
 from urllib.parse import urlsplit
 
 RECIPES = Path(__file__).resolve().parent
@@ -35,10 +36,15 @@ def call(method: str, url: str) -> Tuple[int, str, bytes]:
         connection.close()
 
 
+def primary_of(pool: str) -> Dict[str, Any]:
+    """Is empty if the pool has no primary."""
+    status, _, body = call("GET", f"{os.environ['COORDINATOR_URLS']}/v1/pools/{pool}")
+    return (json.loads(body)["pool"].get("primary") or {}) if status == 200 else {}
+
+
 def epoch_of(pool: str) -> int:
     """Returns 0 if the pool has no primary."""
-    status, _, body = call("GET", f"{os.environ['COORDINATOR_URLS']}/v1/pools/{pool}")
-    return int((json.loads(body)["pool"].get("primary") or {}).get("epoch", 0)) if status == 200 else 0
+    return int(primary_of(pool).get("epoch", 0))
 
 
 def free_address() -> str:
@@ -68,6 +74,15 @@ class ServersTest(unittest.TestCase):
         self.assertEqual(server.wait(PATIENCE), 0)
         self.assertEqual(epoch_of("reminders"), 0, self.log.read_text())
         self.assertIn(f"the work of epoch {first} has stopped", self.log.read_text())
+
+    def test_gunicorn_with_a_stable_id(self) -> None:
+        server = self.start("gunicorn", "--threads", "2", "--bind", free_address(), "flask_app:app", INSTANCE="web-1")
+        first = self.until(lambda: epoch_of("reminders"))
+        self.until(lambda: f"sending reminders in epoch {first}\n" in self.log.read_text())
+
+        server.send_signal(signal.SIGHUP)
+        self.assert_hands_over("reminders", first, "sending reminders")
+        self.assertEqual(primary_of("reminders")["instanceId"], "web-1")
 
     def test_fastapi(self) -> None:
         first, second = free_address(), free_address()
@@ -100,13 +115,21 @@ class ServersTest(unittest.TestCase):
         self.pm2("start", "pm2-worker.cjs", "--instances", "2", "--kill-timeout", "15000", "-l", "app.log", "--merge-logs")
         first = self.until(lambda: epoch_of("mail"))
         self.until(lambda: "PRIMARY (GRANTED)" in self.log.read_text())
+        self.until(lambda: f"sending mail in epoch {first}\n" in self.log.read_text())
+        self.until(lambda: self.log.read_text().count("checking in at") == 2)
 
         self.pm2("reload", "pm2-worker")
-        self.until(lambda: epoch_of("mail") > first)
-        self.until(lambda: f"sending mail in epoch {epoch_of('mail')}\n" in self.log.read_text())
+        self.assert_hands_over("mail", first, "sending mail")
+        self.until(lambda: primary_of("mail").get("instanceId") in [f"{socket.gethostname()}-{number}" for number in (0, 1)])
+        self.until(lambda: self.log.read_text().count("checking in at") >= 4)
+        self.assertEqual(self.log.read_text().count("checking in at"), 4, "pm2 has restarted a replaced process")
 
         self.pm2("stop", "pm2-worker")
         self.assertEqual(epoch_of("mail"), 0, self.log.read_text())
+
+    def assert_hands_over(self, pool: str, old_epoch: int, work: str) -> None:
+        self.until(lambda: epoch_of(pool) > old_epoch and f"{work} in epoch {epoch_of(pool)}\n" in self.log.read_text())
+        self.until(lambda: f"the work of epoch {old_epoch} has stopped" in self.log.read_text())
 
     def uvicorn(self, address: str) -> "subprocess.Popen[bytes]":
         return self.start("uvicorn", "fastapi_app:app", "--port", address.split(":")[1], ADDRESS=address)
