@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FloatingIpIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path SCRIPT = ROOT.resolve("deploy/network/floating-ip");
     private static final String ADDRESS = "192.0.2.10";
 
     @TempDir
@@ -36,13 +37,16 @@ final class FloatingIpIT {
     private NetworkNamespace neighbour;
 
     @BeforeEach
-    void startNode() throws Exception {
+    void createNetwork() throws Exception {
         InstalledTools.require("arping");
         InstalledTools.require("curl");
         NetworkNamespace.requireRight();
         neighbour = NetworkNamespace.create(folder.resolve("neighbour"));
         hosts.add(neighbour);
         neighbour.run("ip link add br0 up type bridge; ip address add 192.0.2.1/24 dev br0");
+    }
+
+    private void startNode() throws Exception {
         Path config = Files.writeString(folder.resolve("node.yaml"), """
                 node: {id: n0, data_dir: "%s"}
                 http: {listen: "127.0.0.1:7402"}
@@ -70,6 +74,7 @@ final class FloatingIpIT {
 
     @Test
     void addressFollowsThePrimaryAndIsNeverOnTwoHosts() throws Exception {
+        startNode();
         NetworkNamespace a = addHost("a", 2);
         NetworkNamespace b = addHost("b", 3);
         // If a has the address before and after b is read, both had it.
@@ -111,10 +116,33 @@ final class FloatingIpIT {
         assertThat(observation)
                 .as("the observer ends if both hosts have the address")
                 .isNotDone();
-        assertThat(a.run("COORDINATOR_EPOCH=1 " + ROOT.resolve("deploy/network/floating-ip")
-                        + " 192.0.2.2/24 eth0 || true"))
-                .contains("permanent address");
-        assertThat(a.hasAddress("192.0.2.2")).isTrue();
+    }
+
+    @Test
+    void addressesOfTheHostItselfAreRejected() throws Exception {
+        neighbour.run("ip address add 192.0.2.2/24 dev br0 valid_lft 3600 preferred_lft 3600"); // As by DHCP.
+
+        for (String own : List.of("192.0.2.1", "192.0.2.2")) {
+            assertThat(neighbour.run("COORDINATOR_EPOCH=1 " + SCRIPT + " " + own + "/24 br0 true || echo status $?"))
+                    .contains("is already an address of br0", "status 2");
+            assertThat(neighbour.hasAddress(own)).isTrue();
+        }
+    }
+
+    @Test
+    void scriptThatWasSuspendedWhileItWaitedWaitsAgain() throws Exception {
+        // The first pause of the script outlasts its wait. The second one shows the addresses, and ends it.
+        Path suspending = Files.writeString(folder.resolve("suspending.sh"), """
+                sleep() {
+                    if ((++pauses == 1)); then command sleep 4.1; else ip address show dev br0; exit; fi
+                }
+                pauses=0
+                """);
+
+        assertThat(neighbour.run("BASH_ENV=%s COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 %s %s/24 br0"
+                        .formatted(suspending, SCRIPT, ADDRESS)))
+                .contains("inet 192.0.2.1/")
+                .doesNotContain(ADDRESS);
     }
 
     private NetworkNamespace addHost(String name, int number) throws Exception {
