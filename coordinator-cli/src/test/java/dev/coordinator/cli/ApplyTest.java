@@ -131,6 +131,7 @@ class ApplyTest {
                 "    lease_ttl: 2m\n    lease-ttl: 3m\n",
                 "\tlease_ttl: 2m\n",
                 "---\npools: {}\n",
+                "  a: &x {failback: true}\n  b: *x\n",
                 "  my pool: {failback: maybe}\n  empty:\norders:\n  lease_ttl: 2m\n",
                 "  orders:\n    failback: true\n    lease_ttl: 1s\n")) {
             golden.check(2, apply(valid + rest, ""));

@@ -92,6 +92,29 @@ class DrainTest {
     }
 
     @Test
+    void noPrimaryMovesToAnotherDrainedHost() {
+        pools.add("billing", "c1", "b1");
+        pools.add("mail", "a1", "b2");
+        pools.add("orders", "a1", "b2", "c1");
+        pools.cordon("billing", "b1", "drain host=b");
+
+        assertThat(drain("").status()).isEqualTo(1);
+
+        assertThat(pools.operations).containsExactly("orders: switch to c1", "orders: cordon a1");
+    }
+
+    @Test
+    void undoWarnsIfTheZoneOfTheHostIsStillDrained() {
+        pools.add("orders", "c1", "a1", "b1");
+        pools.instance("orders", "a1").putLabels("zone", "west");
+        pools.instance("orders", "b1").putLabels("zone", "west");
+        pools.cordon("orders", "a1", "drain host=a");
+        pools.cordon("orders", "b1", "drain zone=west");
+
+        golden.check(0, drain("--undo"));
+    }
+
+    @Test
     void aCordonIsTakenBackIfAnotherDrainTookTheLastCandidate() {
         pools.add("orders", "b1", "a1");
         pools.before = operation -> pools.cordon("orders", "b1", "drain host=b");

@@ -42,6 +42,17 @@ class RebalanceTest {
     }
 
     @Test
+    void noPrimaryMovesToAnInstanceThatHasJoinedOnADrainedHost() {
+        pools.add("billing", "a1", "b1");
+        pools.add("mail", "a1", "b2");
+        pools.cordon("billing", "b1", "drain host=b: kernel");
+
+        golden.check(0, rebalance(""));
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
     void poolsThatKeepTheHostsUnevenAreNamed() {
         pools.add("failback", "a1", "b1").getSettingsBuilder().setFailback(true);
         pools.instance("failback", "a1").setPriority(1);

@@ -74,17 +74,11 @@ public final class DrainCommand extends FleetCommand {
 
     @Override
     String mark() {
-        return (undo ? "undo " : "") + cordonMark();
-    }
-
-    /** The web console and later releases recognize the cordons of a drain by this text. */
-    private String cordonMark() {
-        return "drain " + key + "=" + value;
+        return (undo ? "undo drain " : "drain ") + given;
     }
 
     private boolean isDrained(Instance instance) {
-        String comment = instance.getCordon().getComment();
-        return comment.equals(cordonMark()) || comment.startsWith(cordonMark() + ": ");
+        return PoolMembers.isDrained(instance, given);
     }
 
     private boolean isOnHost(Instance instance) {
@@ -98,9 +92,7 @@ public final class DrainCommand extends FleetCommand {
 
     @Override
     Optional<String> missing(List<PoolMembers> pools) {
-        return pools.stream()
-                        .flatMap(pool -> pool.instances().stream())
-                        .anyMatch(each -> isOnHost(each) || (undo && isDrained(each)))
+        return instances(pools).anyMatch(each -> isOnHost(each) || (undo && isDrained(each)))
                 ? Optional.empty()
                 : Optional.of(noInstanceWith(pools, Optional.of(value)));
     }
@@ -128,7 +120,7 @@ public final class DrainCommand extends FleetCommand {
     /** The best candidates elsewhere. One without the label is the last choice, because it may be on this host. */
     private List<Instance> successors(PoolMembers pool) {
         List<Instance> others =
-                pool.candidates().stream().filter(each -> !isOnHost(each)).toList();
+                candidates(pool).stream().filter(each -> !isOnHost(each)).toList();
         List<Instance> labelled = others.stream()
                 .filter(each -> !PoolMembers.host(each, key).isEmpty())
                 .toList();

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -67,6 +68,9 @@ abstract class FleetCommand extends CliCommand {
     /** Number of steps that have ended, in all rounds. */
     private final AtomicInteger ended = new AtomicInteger();
 
+    /** Labels whose drain has cordoned an instance in any pool, as of the last survey. */
+    private Set<String> drained = Set.of();
+
     /** @throws UsageException if an option of the command is invalid */
     abstract void validate();
 
@@ -87,6 +91,11 @@ abstract class FleetCommand extends CliCommand {
 
     /** Heading for the instances of the steps; empty if they have none. */
     abstract Optional<String> instancesHeading();
+
+    /** Instances that may receive a lease. One that has joined on a drained host has no cordon, but is none of them. */
+    final List<Instance> candidates(PoolMembers pool) {
+        return pool.candidates(drained);
+    }
 
     final String requestedBy() {
         return requester.requestedBy(context);
@@ -115,6 +124,7 @@ abstract class FleetCommand extends CliCommand {
         List<PoolStep> plan = plan(pools, Set.of());
         FleetReport report = new FleetReport(context, label(), instancesHeading(), pools);
         if (dryRun) {
+            warnOfIncompleteDrains(pools);
             return report.printPlan(plan).code();
         }
         boolean asks = !yes && context.layout().columns().isPresent() && !context.json();
@@ -126,7 +136,15 @@ abstract class FleetCommand extends CliCommand {
     }
 
     private List<PoolMembers> survey(PoolWorkers workers) {
-        return workers.read(workers.listPools(prefix), PatientClient::members);
+        List<PoolMembers> pools = workers.read(workers.listPools(prefix), PatientClient::members);
+        drained = instances(pools)
+                .flatMap(each -> PoolMembers.labels(each).filter(label -> PoolMembers.isDrained(each, label)))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return pools;
+    }
+
+    static Stream<Instance> instances(List<PoolMembers> pools) {
+        return pools.stream().flatMap(pool -> pool.instances().stream());
     }
 
     private ExitStatus run(PoolWorkers workers, List<PoolMembers> before, List<PoolStep> first, FleetReport report) {
@@ -157,6 +175,7 @@ abstract class FleetCommand extends CliCommand {
         only(StepResult.PLANNED, plan)
                 .forEach(
                         step -> steps.put(step.pool(), PoolStep.of(step.pool(), StepResult.LEFT, "it keeps changing")));
+        warnOfIncompleteDrains(pools);
         return report.printResult(steps.values(), pools);
     }
 
@@ -194,6 +213,21 @@ abstract class FleetCommand extends CliCommand {
         return steps.stream().filter(step -> step.result() == result).toList();
     }
 
+    private void warnOfIncompleteDrains(List<PoolMembers> pools) {
+        for (String label : drained) {
+            boolean isOwn = mark().equals("drain " + label) || mark().equals("undo drain " + label);
+            long open = instances(pools)
+                    .filter(each ->
+                            !each.hasCordon() && PoolMembers.labels(each).anyMatch(label::equals))
+                    .count();
+            if (open > 0 && !isOwn) {
+                context.printError(label + " is drained, except for " + Formats.count(open, "instance")
+                        + ". This command moves no primary there, but a failover can. Repeat or undo: coordctl drain --label "
+                        + label);
+            }
+        }
+    }
+
     private void warnOfMissingLabels(List<PoolMembers> pools) {
         List<String> unlabelled = pools.stream()
                 .flatMap(pool -> pool.instances().stream()
@@ -209,8 +243,7 @@ abstract class FleetCommand extends CliCommand {
 
     /** Says that no instance has the label, or this value of it, and what they have instead. */
     final String noInstanceWith(List<PoolMembers> pools, Optional<String> value) {
-        List<Instance> all =
-                pools.stream().flatMap(pool -> pool.instances().stream()).toList();
+        List<Instance> all = instances(pools).toList();
         SortedSet<String> known = PoolMembers.hosts(all, label());
         String hint;
         if (value.isEmpty() || known.isEmpty()) {

@@ -6,9 +6,11 @@ import dev.coordinator.v1.PoolState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Pool with all its instances. The instances were read a moment after the pool. */
 record PoolMembers(Pool pool, List<Instance> instances) {
@@ -32,11 +34,22 @@ record PoolMembers(Pool pool, List<Instance> instances) {
         return isMoving(pool) ? instance(pool.getDesignated()).or(() -> instance(pool.getTarget())) : Optional.empty();
     }
 
-    /** Eligible instances that check in on time, including the primary. */
-    List<Instance> candidates() {
+    /** Eligible instances that check in on time and have none of the drained labels, including the primary. */
+    List<Instance> candidates(Set<String> drained) {
         return instances.stream()
-                .filter(each -> isEligible(each) && each.getFresh())
+                .filter(each ->
+                        isEligible(each) && each.getFresh() && labels(each).noneMatch(drained::contains))
                 .toList();
+    }
+
+    /** The labels of an instance, each as {@code KEY=VALUE}. */
+    static Stream<String> labels(Instance instance) {
+        return instance.getLabelsMap().entrySet().stream().map(label -> label.getKey() + "=" + label.getValue());
+    }
+
+    /** Whether a drain of this label has cordoned the instance. The nodes recognize the same comment. */
+    static boolean isDrained(Instance instance, String label) {
+        return (instance.getCordon().getComment() + ": ").startsWith("drain " + label + ": ");
     }
 
     static boolean isEligible(Instance instance) {

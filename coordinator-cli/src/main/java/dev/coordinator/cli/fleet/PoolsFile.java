@@ -69,7 +69,9 @@ final class PoolsFile implements YamlParser.Mistakes {
     List<String> mistakes() {
         return mistakes.isEmpty()
                 ? List.of()
-                : shown(Stream.concat(suspected.stream(), mistakes.stream()).toList());
+                : shown(Stream.concat(suspected.stream(), mistakes.stream())
+                        .distinct()
+                        .toList());
     }
 
     /** The first mistakes, and the number of the others. */

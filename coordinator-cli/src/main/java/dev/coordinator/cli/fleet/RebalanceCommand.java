@@ -67,9 +67,7 @@ public final class RebalanceCommand extends FleetCommand {
 
     @Override
     Optional<String> missing(List<PoolMembers> pools) {
-        return pools.stream()
-                        .allMatch(pool ->
-                                PoolMembers.hosts(pool.instances(), label).isEmpty())
+        return instances(pools).allMatch(each -> PoolMembers.host(each, label).isEmpty())
                 ? Optional.of(noInstanceWith(pools, Optional.empty()))
                 : Optional.empty();
     }
@@ -115,14 +113,14 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     /** Candidates that would stay primary. With failback, a primary of lower priority is left to that. */
-    private static List<Instance> targets(PoolMembers pool) {
+    private List<Instance> targets(PoolMembers pool) {
         if (!pool.pool().getSettings().getFailback()) {
-            return pool.candidates();
+            return candidates(pool);
         }
         List<Instance> preferred = PoolMembers.preferred(
                 pool.instances().stream().filter(PoolMembers::isEligible).toList());
         return pool.primary().filter(preferred::contains).isPresent()
-                ? pool.candidates().stream().filter(preferred::contains).toList()
+                ? candidates(pool).stream().filter(preferred::contains).toList()
                 : List.of();
     }
 
@@ -137,7 +135,7 @@ public final class RebalanceCommand extends FleetCommand {
         if (!host.equals(placement.choice().current())) {
             return PoolMembers.best(targets(pool), label, host).map(to -> planned.withMove(from, to, label));
         }
-        boolean shouldMove = PoolMembers.hosts(pool.candidates(), label).stream()
+        boolean shouldMove = PoolMembers.hosts(candidates(pool), label).stream()
                 .anyMatch(other -> loads.count(host) - loads.count(other) > 1);
         return shouldMove
                 ? Optional.of(PoolStep.of(pool.name(), StepResult.LEFT, placement.obstacle()))
@@ -156,7 +154,7 @@ public final class RebalanceCommand extends FleetCommand {
                 .map(primary -> step.with(StepResult.DONE, ""));
     }
 
-    private static boolean stillApplies(PoolStep step, PoolMembers pool) {
+    private boolean stillApplies(PoolStep step, PoolMembers pool) {
         return pool.primary()
                         .filter(primary -> primary.getInstanceId().equals(step.from()))
                         .isPresent()
