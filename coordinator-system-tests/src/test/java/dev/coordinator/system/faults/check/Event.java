@@ -1,0 +1,112 @@
+package dev.coordinator.system.faults.check;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+
+/** Observation of a run. All times are nanoseconds of CLOCK_MONOTONIC, which the processes of a machine share. */
+public sealed interface Event {
+
+    /**
+     * Settings of a pool. Its safety margin is the default.
+     *
+     * @param isSteady whether it has one instance, which never releases the lease
+     */
+    record Settings(String pool, Duration interval, Duration ttl, boolean isSteady) implements Event {}
+
+    /** From now on, these nodes must serve: they are healthy and connected to a healthy majority. */
+    record Phase(long at, String name, Set<Integer> serving) implements Event {}
+
+    /** A client was frozen, killed or cut off. */
+    record ClientFault(long from, long until, String instance) implements Event {}
+
+    /** A client library has started the work of a primary, and handed it these checkpoints. */
+    record Began(long at, String pool, String instance, long epoch, Map<String, Stamp> checkpoints) implements Event {}
+
+    /** The work has read this time, and then the library has confirmed that it is still primary. */
+    record Held(long at, String pool, String instance, long epoch) implements Event {}
+
+    /** The work has stopped. */
+    record Ended(long at, String pool, String instance, long epoch) implements Event {}
+
+    /** A primary is about to write a checkpoint. */
+    record WriteSent(long at, String pool, String name, Stamp value) implements Event {}
+
+    /** The library has reported a write as confirmed. */
+    record WriteConfirmed(long at, String pool, String name, Stamp value) implements Event {}
+
+    /**
+     * Check-in of a probe. Probes never release a lease.
+     *
+     * @param index of its log entry; 0 if it failed
+     * @param epoch that the response assigns to the sender; 0: none
+     */
+    record CheckIn(
+            long sent,
+            long received,
+            int node,
+            String pool,
+            String instance,
+            long seq,
+            long index,
+            long epoch,
+            boolean isGrant,
+            Duration valid)
+            implements Event {
+
+        public boolean isAnswered() {
+            return index > 0;
+        }
+    }
+
+    /** Linearizable read of the highest applied {@code seq} of the only instance of a pool. */
+    record Read(long sent, long received, int node, String pool, long seq) implements Event {}
+
+    /** Message of a stream: a watch, through all its resumptions, until it starts again from the current state. */
+    record Watched(String stream, Change change) implements Event {}
+
+    /** Digest of the whole state of a node at a log entry. */
+    record Replica(int node, long index, String digest) implements Event {}
+
+    /**
+     * State of a pool after the run.
+     *
+     * @param seqs highest applied {@code seq} by instance
+     * @param grants the latest primaries by epoch
+     */
+    record Stored(String pool, Map<String, Long> seqs, Map<Long, String> grants) implements Event {}
+
+    /** A node has stopped without cause or logged a defect, a fault had no effect, or the run could not continue. */
+    record Incident(String text) implements Event {}
+
+    /** Change in a watch. */
+    record Change(long index, String pool, String kind, long epoch, String to) {
+
+        boolean isGrant() {
+            return kind.equals("CHANGE_KIND_GRANTED");
+        }
+    }
+
+    /** Value of a checkpoint. Later writes have higher ones. */
+    record Stamp(long epoch, long number) implements Comparable<Stamp> {
+
+        /** Parses {@code EPOCH-NUMBER}. */
+        public static Stamp parse(String text) {
+            int dash = text.indexOf('-');
+            return new Stamp(Long.parseLong(text.substring(0, dash)), Long.parseLong(text.substring(dash + 1)));
+        }
+
+        @Override
+        public int compareTo(Stamp other) {
+            return Comparator.comparingLong(Stamp::epoch)
+                    .thenComparingLong(Stamp::number)
+                    .compare(this, other);
+        }
+
+        @Override
+        public String toString() {
+            return epoch + "-" + number;
+        }
+    }
+}
