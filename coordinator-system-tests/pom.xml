@@ -67,6 +67,12 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.14</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -185,6 +191,29 @@
               <!-- This process generates the load on the same processors as the nodes. In its first seconds, the
                    optimizing compiler would occupy one of them. -->
               <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Pfaults -pl coordinator-system-tests -am: seeded runs with faults, for three hours;
+         prints lines that begin with FAULTS. Its options: docs/operate/reliability.md. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <alone.skip>true</alone.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/FaultCampaign.java</include>
+              </includes>
             </configuration>
           </plugin>
         </plugins>

@@ -1,5 +1,6 @@
 package dev.coordinator.system.clients;
 
+import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,10 +19,6 @@ enum ExampleClient {
     static final Path FOLDER =
             Path.of("..", "clients", "examples").toAbsolutePath().normalize();
 
-    /** Shared with the tests of coordinator-client, because the first compilation of Go's libraries is slow. */
-    private static final Path GO_CACHE =
-            Path.of("..", "coordinator-client", "target", "go-cache").toAbsolutePath();
-
     private final String tool;
     private final String file;
 
@@ -39,7 +36,7 @@ enum ExampleClient {
                 InstalledTools.require("curl");
                 yield List.of(FOLDER.resolve(file).toString());
             }
-            case GO -> List.of(built(installed, folder));
+            case GO -> List.of(GoProgram.build(FOLDER.resolve(file), folder).toString());
         };
     }
 
@@ -48,23 +45,6 @@ enum ExampleClient {
         Path link = folder.resolve("a " + file);
         Files.deleteIfExists(link);
         return Files.createSymbolicLink(link, FOLDER.resolve(file)).toString();
-    }
-
-    private String built(Path go, Path folder) throws IOException, InterruptedException {
-        Path program = folder.resolve("member");
-        Path log = folder.resolve("go.log");
-        ProcessBuilder builder = new ProcessBuilder(go.toString(), "build", "-o", program.toString(), file)
-                .directory(FOLDER.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().put("GOCACHE", GO_CACHE.toString());
-        builder.environment().put("GOPROXY", "off");
-        Process process = builder.start();
-        if (!process.waitFor(3, TimeUnit.MINUTES) || process.exitValue() != 0) {
-            process.destroyForcibly().waitFor();
-            throw new IllegalStateException(Files.readString(log));
-        }
-        return program.toString();
     }
 
     /** A process that runs the example as an instance of a pool. */

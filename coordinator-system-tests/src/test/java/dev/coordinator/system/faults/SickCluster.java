@@ -3,50 +3,36 @@ package dev.coordinator.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.common.io.DurableFiles;
-import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.system.harness.ThreeNodes;
-import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Three server processes that can be made sick with the JDK alone, each with an instance that checks in constantly. */
 public final class SickCluster {
 
     static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    private static final String LOG_WRITE = "com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage#appendEntries";
-    private static final String FILE_WRITE = DurableFiles.class.getName() + "#writeText";
-
-    /** Each is logged in a line of more than 300 bytes, and a pipe holds 64 KiB. */
-    private static final int GRANTS_TO_FILL_A_PIPE = 400;
-
     private final Path folder;
-    private final List<Integer> debuggerPorts = FreePorts.draw(3);
+    private final List<SickNode> patients =
+            Stream.generate(() -> new SickNode("127.0.0.1")).limit(3).toList();
     private final List<CheckInProbe> probes = new ArrayList<>();
     private final List<AutoCloseable> cures = new ArrayList<>();
-    private final Map<Integer, CompletableFuture<Boolean>> outputIsRead = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(6);
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ThreeNodes nodes;
@@ -64,29 +50,8 @@ public final class SickCluster {
     }
 
     private ServerProcess start(int node, Path configuration, Path output) throws IOException {
-        String options = String.join(
-                " ",
-                "-Xmx128m",
-                ThreadHolder.option(debuggerPorts.get(node)),
-                HeapFiller.option(folder.resolve("filler-" + node + ".jar"), leakFlag(node)));
-        ServerProcess process = ServerProcess.startPiped(configuration, output, options);
-        threads.execute(() -> collect(node, process.pipe(), output));
-        return process;
-    }
-
-    /** The log collector of a node. */
-    private void collect(int node, InputStream pipe, Path output) {
-        byte[] buffer = new byte[4_096];
-        try (OutputStream file = Files.newOutputStream(output, StandardOpenOption.APPEND)) {
-            for (int read = pipe.read(buffer); read >= 0; read = pipe.read(buffer)) {
-                outputIsRead
-                        .getOrDefault(node, CompletableFuture.completedFuture(true))
-                        .join();
-                file.write(buffer, 0, read);
-            }
-        } catch (IOException killed) {
-            return;
-        }
+        String options = "-Xmx128m " + HeapFiller.option(folder.resolve("filler-" + node + ".jar"), leakFlag(node));
+        return patients.get(node).start(List.of(), ServerProcess.THIS_RELEASE, configuration, output, options);
     }
 
     private Path leakFlag(int node) {
@@ -103,17 +68,10 @@ public final class SickCluster {
 
     /** Makes a node sick until {@link #cure}. */
     public void infect(int node, Sickness sickness) throws IOException {
-        int port = debuggerPorts.get(node);
-        Duration forever = Duration.ofHours(1);
         cures.add(
                 switch (sickness) {
-                    case HUNG_DISK -> new ThreadHolder(port, forever, LOG_WRITE, FILE_WRITE);
-                    case SLOW_DISK -> new ThreadHolder(port, Duration.ofSeconds(1), LOG_WRITE, FILE_WRITE);
-                    case BLOCKED_APPLY_THREAD ->
-                        new ThreadHolder(port, forever, LeaseStateMachine.class.getName() + "#apply");
-                    case BLOCKED_RAFT_LOCK ->
-                        new ThreadHolder(
-                                port, forever, "com.alipay.sofa.jraft.storage.impl.LogManagerImpl#appendEntries");
+                    case HUNG_DISK, SLOW_DISK, BLOCKED_APPLY_THREAD, BLOCKED_RAFT_LOCK ->
+                        patients.get(node).holdThreads(sickness);
                     case BLOCKED_OUTPUT -> blockOutput(node);
                     case LACK_OF_MEMORY -> {
                         Path flag = Files.createFile(leakFlag(node));
@@ -123,11 +81,10 @@ public final class SickCluster {
     }
 
     private AutoCloseable blockOutput(int node) {
-        CompletableFuture<Boolean> isRead = new CompletableFuture<>();
-        outputIsRead.put(node, isRead);
+        AutoCloseable cure = patients.get(node).blockOutput();
         CheckInProbe granting = new CheckInProbe(client, nodes.http(node));
-        IntStream.range(0, GRANTS_TO_FILL_A_PIPE).forEach(each -> granting.checkIn("p".repeat(240) + pools++));
-        return () -> isRead.complete(true);
+        IntStream.range(0, SickNode.GRANTS_TO_FILL_A_PIPE).forEach(each -> granting.checkIn("p".repeat(240) + pools++));
+        return cure;
     }
 
     public void cure() throws Exception {

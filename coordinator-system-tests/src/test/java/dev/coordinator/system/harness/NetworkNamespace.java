@@ -62,6 +62,11 @@ public final class NetworkNamespace implements AutoCloseable {
         }
     }
 
+    /** Beginning of a command line that runs a program in the network of this host, with the caller's mounts. */
+    public List<String> inNetwork() {
+        return List.of("nsenter", "--net", "--target", "" + holder.pid());
+    }
+
     /** Runs a script that must succeed, and returns its output. */
     public String run(String script) throws IOException, InterruptedException {
         Process process = enter("timeout", "60", "sh", "-ec", script).start();

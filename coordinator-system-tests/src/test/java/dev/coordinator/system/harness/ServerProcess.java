@@ -47,11 +47,16 @@ public final class ServerProcess {
         return new ServerProcess(release, configuration, output, process);
     }
 
-    /** Like {@link #start(Path, Path, String)}, but the caller must copy {@link #pipe} to {@code output}. */
-    public static ServerProcess startPiped(Path configuration, Path output, String options) throws IOException {
+    /**
+     * Starts a node whose {@link #pipe} the caller must copy to {@code output}.
+     *
+     * @param wrapper beginning of the command line, such as {@code nsenter …}; it must replace itself with the node
+     */
+    public static ServerProcess startPiped(
+            List<String> wrapper, Path release, Path configuration, Path output, String options) throws IOException {
         Process process =
-                launch(THIS_RELEASE, options, ProcessBuilder.Redirect.PIPE, "--config", configuration.toString());
-        return new ServerProcess(THIS_RELEASE, configuration, output, process);
+                launch(wrapper, release, options, ProcessBuilder.Redirect.PIPE, "--config", configuration.toString());
+        return new ServerProcess(release, configuration, output, process);
     }
 
     /** Standard output and error. */
@@ -70,13 +75,14 @@ public final class ServerProcess {
     }
 
     private static Process launch(Path release, String options, Path output, String... arguments) throws IOException {
-        return launch(release, options, ProcessBuilder.Redirect.appendTo(output.toFile()), arguments);
+        return launch(List.of(), release, options, ProcessBuilder.Redirect.appendTo(output.toFile()), arguments);
     }
 
-    private static Process launch(Path release, String options, ProcessBuilder.Redirect output, String... arguments)
+    private static Process launch(
+            List<String> wrapper, Path release, String options, ProcessBuilder.Redirect output, String... arguments)
             throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(release.resolve("deploy/bin/coordinator-server").toString()));
+        List<String> command = new ArrayList<>(wrapper);
+        command.add(release.resolve("deploy/bin/coordinator-server").toString());
         command.addAll(List.of(arguments));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);

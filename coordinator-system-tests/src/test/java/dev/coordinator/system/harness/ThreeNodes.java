@@ -32,16 +32,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
  * Cluster of three server processes on loopback, with all files in one folder, and addresses for two more nodes that
- * may join. Nodes are numbered from 0.
+ * may join; or of three or five on {@linkplain #onHosts hosts of their own}. Nodes are numbered from 0.
  */
 public final class ThreeNodes {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final int MAX_NODES = 5;
+
+    private static final String LOOPBACK = "127.0.0.1";
 
     private final Path folder;
     private final String clusterId;
@@ -51,13 +54,14 @@ public final class ThreeNodes {
 
     private final Optional<TestAuthority> authority;
     private Path release = ServerProcess.THIS_RELEASE;
+    private List<String> hosts = List.of(LOOPBACK, LOOPBACK, LOOPBACK);
     private boolean observed;
     private String more = "";
     private boolean guarded;
     private boolean isMutual;
     private Starter starter = (node, configuration, output) -> ServerProcess.start(configuration, output, release);
 
-    /** Starts the first process of a node. */
+    /** Starts the first process of a node, and those of {@link #restart}. */
     public interface Starter {
         ServerProcess start(int node, Path configuration, Path output) throws IOException;
     }
@@ -80,6 +84,25 @@ public final class ThreeNodes {
         ThreeNodes cluster = new ThreeNodes(folder, "three-nodes-" + ports.get(0), ports, Optional.empty());
         cluster.starter = starter;
         return cluster.start("bootstrap");
+    }
+
+    /**
+     * Cluster with a node at each of these addresses, whose processes the caller starts. Doesn't wait for a leader.
+     *
+     * @param release that creates the data directories
+     */
+    public static ThreeNodes onHosts(
+            Path folder, List<String> hosts, Path release, Optional<TestAuthority> authority, Starter starter)
+            throws IOException, InterruptedException {
+        List<Integer> ports = FreePorts.draw(3 * MAX_NODES);
+        authority.ifPresent(each -> each.writeTo(folder, "ca.crt"));
+        ThreeNodes cluster = new ThreeNodes(folder, "hosts-" + ports.get(0), ports, authority);
+        cluster.hosts = hosts;
+        cluster.release = release;
+        cluster.starter = starter;
+        cluster.more = "insecure: true\n";
+        cluster.launch("bootstrap");
+        return cluster;
     }
 
     /** Cluster of another release, of which this folder is a checkout with a build. */
@@ -179,10 +202,10 @@ public final class ThreeNodes {
 
     private void launch(String... beginning) throws IOException, InterruptedException {
         try {
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < hosts.size(); i++) {
                 makeFolder(i, beginning);
             }
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < hosts.size(); i++) {
                 launch(i);
             }
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -197,6 +220,11 @@ public final class ThreeNodes {
         makeFolder(node, "join");
         launch(node);
         return node;
+    }
+
+    /** Prepares the emptied data directory of a stopped node, so that the node can be added again. */
+    public void prepareToJoin(int node) throws IOException, InterruptedException {
+        makeFolder(node, "join");
     }
 
     private void makeFolder(int node, String... beginning) throws IOException, InterruptedException {
@@ -223,7 +251,8 @@ public final class ThreeNodes {
 
     /** Replaces a node's certificate, if it has one. */
     public void renew(int node) {
-        authority.ifPresent(each -> each.node("n" + node).writeTo(folder, "n" + node));
+        authority.ifPresent(each ->
+                each.node("n" + node).names(GeneralName.iPAddress, host(node)).writeTo(folder, "n" + node));
     }
 
     /** For clients of a cluster with TLS. */
@@ -236,19 +265,23 @@ public final class ThreeNodes {
         return folder.resolve("n" + node + "." + kind);
     }
 
+    private String host(int node) {
+        return node < hosts.size() ? hosts.get(node) : LOOPBACK;
+    }
+
     /** API address of a node, started or not. */
     public String api(int node) {
-        return "127.0.0.1:" + ports.get(node);
+        return host(node) + ":" + ports.get(node);
     }
 
     /** HTTP address of a node, started or not. */
     public String http(int node) {
-        return "127.0.0.1:" + ports.get(2 * MAX_NODES + node);
+        return host(node) + ":" + ports.get(2 * MAX_NODES + node);
     }
 
     /** Raft address of a node, started or not. */
     public String raft(int node) {
-        return "127.0.0.1:" + ports.get(MAX_NODES + node);
+        return host(node) + ":" + ports.get(MAX_NODES + node);
     }
 
     /** A joining node's configuration lists only itself. */
@@ -258,7 +291,7 @@ public final class ThreeNodes {
         yaml.append("  data_dir: ").append(folder.resolve("n" + node)).append('\n');
         yaml.append("cluster:\n  id: ").append(clusterId).append("\n  nodes:\n");
         for (int i = 0; i < MAX_NODES; i++) {
-            if (node < 3 ? i < 3 : i == node) {
+            if (node < hosts.size() ? i < hosts.size() : i == node) {
                 yaml.append("    - {id: n%d, raft: \"%s\", api: \"%s\"}%n".formatted(i, raft(i), api(i)));
             }
         }
@@ -281,7 +314,7 @@ public final class ThreeNodes {
     }
 
     public String[] endpoints() {
-        return IntStream.range(0, 3).mapToObj(this::api).toArray(String[]::new);
+        return IntStream.range(0, hosts.size()).mapToObj(this::api).toArray(String[]::new);
     }
 
     public ManagedChannel channel(int node) {
@@ -360,6 +393,11 @@ public final class ThreeNodes {
 
     public void startAgain(int node) throws IOException {
         processes.set(node, processes.get(node).startAgain());
+    }
+
+    /** Starts a stopped node in the same way as the first time. */
+    public void restart(int node) throws IOException {
+        processes.set(node, starter.start(node, file(node, "yaml"), file(node, "log")));
     }
 
     /** Stops a node gracefully, and starts it with another release. */

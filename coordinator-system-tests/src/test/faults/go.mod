@@ -1,0 +1,7 @@
+module recording
+
+go 1.19
+
+require coordinator v0.1.0
+
+replace coordinator => ../../../../clients/go

@@ -1,0 +1,52 @@
+"""Instance of a fault run, with the Python client. RecordingClient.java describes its arguments and its output."""
+import itertools
+import logging
+import os
+import sys
+import threading
+import time
+from functools import partial
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[4] / "clients" / "python"))
+from coordinator import CheckpointError, Lease, Member  # noqa: E402
+
+NUMBERS = {pool: itertools.count(1) for pool in sys.argv[5:]}
+
+
+def record(nanos: int, pool: str, lease: Lease, text: str) -> None:
+    os.write(1, f"{nanos} {pool} {lease.epoch} {text}\n".encode())
+
+
+def write(pool: str, lease: Lease) -> None:
+    while pool in NUMBERS and not lease.must_stop():
+        number = next(NUMBERS[pool])
+        name, value = f"c{number % 4}", f"{lease.epoch}-{number}"
+        record(time.monotonic_ns(), pool, lease, f"sent {name}={value}")
+        try:
+            lease.write_checkpoints({name: value})
+            record(time.monotonic_ns(), pool, lease, f"confirmed {name}={value}")
+        except CheckpointError as unconfirmed:
+            logging.info("%s", unconfirmed)
+        lease.wait(0.15)
+
+
+def work(pool: str, lease: Lease) -> None:
+    values = "".join(f" {name}={value}" for name, value in lease.checkpoints.values.items())
+    record(time.monotonic_ns(), pool, lease, "began" + values)
+    writer = threading.Thread(target=write, args=(pool, lease))
+    writer.start()
+    now = time.monotonic_ns()
+    while not lease.must_stop():
+        record(now, pool, lease, "held")
+        time.sleep(0.02)
+        now = time.monotonic_ns()
+    record(time.monotonic_ns(), pool, lease, "ended")
+    writer.join()
+
+
+logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
+instance, nodes, authority, *pools = sys.argv[1:]
+for each in pools:
+    Member(each, instance, nodes, ca=authority or None).start(partial(work, each))
+threading.Event().wait()

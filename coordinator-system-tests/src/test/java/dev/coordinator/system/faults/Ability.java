@@ -1,0 +1,79 @@
+package dev.coordinator.system.faults;
+
+import dev.coordinator.system.harness.GoProgram;
+import dev.coordinator.system.harness.NetworkNamespace;
+import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Assumptions;
+import org.opentest4j.TestAbortedException;
+
+/** What a run needs beyond Linux and a JDK. It leaves out the faults and clients that the machine can't provide. */
+enum Ability {
+    /** Root, iproute2 and TUN devices. */
+    NETWORK,
+    /** The same, and ext4 on loop devices. */
+    DISKS,
+    /** A C compiler. */
+    CLOCKS,
+    PYTHON,
+    NODE,
+    GO;
+
+    /** The programs of a run in other languages. */
+    static final Path SOURCES = Path.of("src", "test", "faults").toAbsolutePath();
+
+    /** Returns those of the wanted abilities that this machine has, and builds their programs into a folder. */
+    static Set<Ability> prepare(Set<Ability> wanted, Path folder) throws IOException, InterruptedException {
+        Set<Ability> present = EnumSet.noneOf(Ability.class);
+        for (Ability ability : wanted) {
+            try {
+                ability.prepare(folder);
+                present.add(ability);
+            } catch (TestAbortedException missing) {
+                System.out.println("FAULTS without " + ability + ": " + missing.getMessage());
+            }
+        }
+        if (!present.contains(NETWORK)) {
+            present.remove(DISKS);
+        }
+        return present;
+    }
+
+    private void prepare(Path folder) throws IOException, InterruptedException {
+        switch (this) {
+            case NETWORK ->
+                tryInNamespaces(folder, "ip tuntap add probe mode tun; ip rule add lookup 9; ip link add type veth");
+            case DISKS -> {
+                InstalledTools.require("mkfs.ext4");
+                tryInNamespaces(
+                        folder,
+                        "mount -t tmpfs memory .; cd \"$PWD\"; truncate -s 8M image; mkfs.ext4 -q image; mkdir to; mount -o loop image to");
+            }
+            case CLOCKS -> {
+                InstalledTools.require("gcc");
+                Files.copy(SOURCES.resolve("clock/skewed_clock.c"), folder.resolve("skewed_clock.c"));
+                tryScript(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
+            }
+            case PYTHON -> InstalledTools.require("python3");
+            case NODE -> InstalledTools.require("node");
+            case GO -> GoProgram.build(SOURCES.resolve("recording_member.go"), folder);
+        }
+    }
+
+    private static void tryInNamespaces(Path folder, String script) throws IOException, InterruptedException {
+        NetworkNamespace.requireRight();
+        tryScript(folder, String.join(" ", FaultRun.NEW_NAMESPACES) + " sh -ec '" + script + "'");
+    }
+
+    private static void tryScript(Path folder, String script) throws InterruptedException {
+        try {
+            Shell.run(folder, script);
+        } catch (IOException failed) {
+            Assumptions.abort(failed.toString());
+        }
+    }
+}

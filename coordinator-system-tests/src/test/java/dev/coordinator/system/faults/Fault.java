@@ -1,0 +1,116 @@
+package dev.coordinator.system.faults;
+
+import java.util.Set;
+
+/**
+ * Faults of a run. Each asserts that it has taken effect. One that names the leader hits another node if an earlier
+ * fault of the same step has left no leader.
+ */
+enum Fault {
+    /** Wall clocks of all nodes jump by up to two hours. */
+    CLOCK_JUMP(Kind.BACKGROUND, 2, NodeFaults::jumpClocks, Ability.CLOCKS),
+    /** Clocks of all nodes run too fast or too slow, within the safety margin. */
+    CLOCK_DRIFT(Kind.BACKGROUND, 2, NodeFaults::driftClocks, Ability.CLOCKS),
+    /** Up to 100 ms in each direction between all nodes, with reordering. */
+    DELAY(Kind.BACKGROUND, 1, NetworkFaults::delay, Ability.NETWORK),
+    CONNECTION_STORM(Kind.BACKGROUND, 1, NetworkFaults::storm),
+    /** Only with TLS. */
+    CERTIFICATE_RELOAD(Kind.BACKGROUND, 2, Procedures::reloadCertificates),
+
+    FREEZE_PRIMARY(Kind.CLIENT, 1, ClientFaults::freeze),
+    KILL_PRIMARY(Kind.CLIENT, 2, ClientFaults::kill),
+    ISOLATE_PRIMARY(Kind.CLIENT, 1, ClientFaults::isolate, Ability.NETWORK),
+
+    /** From the other nodes. Clients reach it. */
+    ISOLATE_LEADER(Kind.NETWORK, 2, NetworkFaults::isolateLeader, Ability.NETWORK),
+    /** A minority with the leader is cut off, and the primary reaches only that side. */
+    SPLIT(Kind.NETWORK, 2, NetworkFaults::split, Ability.NETWORK),
+    /** A minority with the leader exchanges no packet with any node or client. */
+    SILENT_MINORITY(Kind.NETWORK, 2, NetworkFaults::silenceMinority, Ability.NETWORK),
+    /** One way: the leader receives nothing from the other nodes. */
+    DEAF_LEADER(Kind.NETWORK, 2, NetworkFaults::deafenLeader, Ability.NETWORK),
+    /** One way: the other nodes receive nothing from the leader. */
+    MUTE_LEADER(Kind.NETWORK, 2, NetworkFaults::muteLeader, Ability.NETWORK),
+    /** Two halves that both reach one more node. */
+    BRIDGE(Kind.NETWORK, 2, NetworkFaults::bridge, Ability.NETWORK),
+    /** Grey failure: the leader's small packets arrive, and its larger ones don't. */
+    GREY_LEADER(Kind.NETWORK, 2, NetworkFaults::loseLargePackets, Ability.NETWORK),
+    /** The links of the leader lose 10 to 40 % of their packets. */
+    LOSS(Kind.NETWORK, 2, NetworkFaults::losePackets, Ability.NETWORK),
+    ISOLATE_ALL(Kind.NETWORK, 3, NetworkFaults::isolateAll, Ability.NETWORK),
+
+    KILL_LEADER(Kind.NODE, 5, NodeFaults::killLeader),
+    KILL_FOLLOWER(Kind.NODE, 5, NodeFaults::killFollower),
+    KILL_ALL(Kind.NODE, 10, NodeFaults::killAll),
+    FREEZE_LEADER(Kind.NODE, 1, NodeFaults::freezeLeader),
+    FREEZE_MAJORITY(Kind.NODE, 2, NodeFaults::freezeMajority),
+    SLOW_DISK(Kind.NODE, 4, stage -> NodeFaults.holdThreads(stage, Sickness.SLOW_DISK)),
+    HUNG_DISK(Kind.NODE, 4, stage -> NodeFaults.holdThreads(stage, Sickness.HUNG_DISK)),
+    BLOCKED_APPLY_THREAD(Kind.NODE, 4, stage -> NodeFaults.holdThreads(stage, Sickness.BLOCKED_APPLY_THREAD)),
+    FULL_DISK(Kind.NODE, 8, DiskFaults::fill, Ability.DISKS),
+    /** Every access fails with an I/O error. */
+    FAILING_DISK(Kind.NODE, 5, DiskFaults::fail, Ability.DISKS),
+    /** Of all nodes at once: what was not synced is lost. */
+    POWER_CUT(Kind.NODE, 10, DiskFaults::cutPower, Ability.DISKS),
+
+    BLOCKED_OUTPUT(Kind.PROCEDURE, 2, NodeFaults::blockOutput),
+    /** Bytes in the middle of the log are flipped. The node must refuse to start, and is replaced. */
+    DAMAGED_FILE(Kind.PROCEDURE, 12, DiskFaults::damage),
+    /** The node must refuse to start, and is replaced. */
+    WIPED_DISK(Kind.PROCEDURE, 12, DiskFaults::wipe),
+    /** The disk is reset to an earlier state. The node catches up, or stops and is replaced. */
+    RESTORED_DISK(Kind.PROCEDURE, 10, DiskFaults::restore),
+    LEADERSHIP_TRANSFER(Kind.PROCEDURE, 2, Procedures::transferLeadership),
+    /** The leader is removed, and added again without data. */
+    MEMBERSHIP_CHANGE(Kind.PROCEDURE, 10, Procedures::removeAndAdd),
+    /** Node by node, with this release. */
+    ROLLING_RESTART(Kind.PROCEDURE, 15, Procedures::roll),
+
+    /** Node by node, with the release of {@code -Dupgrade.from}. */
+    ROLLING_DOWNGRADE(Kind.ON_REQUEST, 15, Procedures::rollBack),
+    FINALIZE_UPGRADE(Kind.ON_REQUEST, 1, Procedures::finalizeUpgrade),
+    /** Moves the leadership to each node, and notes the response times at all of them. */
+    LEADER_AT_EACH_NODE(Kind.ON_REQUEST, 30, Procedures::leadFromEachNode),
+    /** Three times the check-ins that the cluster can answer. */
+    OVERLOAD(Kind.ON_REQUEST, 30, Overload::begin);
+
+    /** A step has at most one fault of each kind, and begins them in this order. */
+    enum Kind {
+        /** All nodes must continue to serve. */
+        BACKGROUND,
+        /** Hits the process that is primary of the contested pool. Another must take over. */
+        CLIENT,
+        NETWORK,
+        NODE,
+        /** Needs a working cluster, so it isn't combined with the two kinds above. */
+        PROCEDURE,
+        /** A procedure that no seed draws. */
+        ON_REQUEST
+    }
+
+    /** Begins a fault, and returns what ends it. */
+    interface Injector {
+        AutoCloseable inject(Stage stage) throws Exception;
+    }
+
+    /** End of a fault that leaves nothing to undo, except for starting nodes. */
+    static final AutoCloseable NOTHING = () -> {};
+
+    final Kind kind;
+
+    /** Rough time to begin it and to recover. */
+    final int seconds;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+    final Injector injector;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    final Set<Ability> needs;
+
+    Fault(Kind kind, int seconds, Injector injector, Ability... needs) {
+        this.kind = kind;
+        this.seconds = seconds;
+        this.injector = injector;
+        this.needs = Set.of(needs);
+    }
+}

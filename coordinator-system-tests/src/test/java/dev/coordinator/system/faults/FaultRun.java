@@ -1,0 +1,115 @@
+package dev.coordinator.system.faults;
+
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.coordinator.system.faults.check.Property;
+import dev.coordinator.system.harness.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Run of a plan, by a {@link FaultDriver} in a process of its own. With root, that is process 1 of new namespaces, so
+ * that the kernel removes all processes, links and mounts of the run when it ends, in whatever way.
+ *
+ * @param folder has the logs, and the history of a run with violations
+ * @param report its first line is the summary
+ */
+record FaultRun(Path folder, List<String> report) {
+
+    static final List<String> NEW_NAMESPACES =
+            List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc");
+
+    /** Abilities that a run leaves unused, for example to see what runs without root. */
+    private static final String WITHOUT = System.getProperty("faults.without", "");
+
+    static FaultRun of(String name, Plan plan) throws IOException, InterruptedException {
+        return of(name, plan, ServerProcess.THIS_RELEASE);
+    }
+
+    /** Runs the plan with the nodes of a release, and prints the report without the evidence of violations. */
+    static FaultRun of(String name, Plan wanted, Path release) throws IOException, InterruptedException {
+        assumeTrue(System.getProperty("os.name").equals("Linux"), "only Linux has the clock that all clients share");
+        Path runs = Files.createDirectories(Path.of("target", "faults").toAbsolutePath());
+        Shell.run(runs, "rm -rf '" + name + "'");
+        Path folder = Files.createDirectory(runs.resolve(name));
+        Set<Ability> useful = EnumSet.allOf(Ability.class);
+        useful.removeIf(ability -> WITHOUT.contains(ability.name())
+                || ((ability == Ability.DISKS || ability == Ability.CLOCKS) && !wanted.needs(ability)));
+        Set<Ability> abilities = Ability.prepare(useful, folder);
+        Plan plan = wanted.within(abilities);
+        assumeFalse(plan.steps().isEmpty(), "this machine can make none of the faults");
+        assumeTrue(abilities.contains(Ability.NETWORK) || !plan.has(Plan.Option.THREE_SITES), "sites need root");
+
+        List<String> command = new ArrayList<>(abilities.contains(Ability.NETWORK) ? NEW_NAMESPACES : List.of());
+        command.addAll(java(FaultDriver.class, "-Xmx2g", "-Dupgrade.from=" + System.getProperty("upgrade.from", "")));
+        command.addAll(List.of(folder.toString(), release.toString(), plan.toString()));
+        abilities.forEach(ability -> command.add(ability.name()));
+        drive(command, folder.resolve("driver.log"), plan);
+
+        Path report = folder.resolve(FaultDriver.REPORT);
+        if (!Files.exists(report)) {
+            throw new AssertionError(plan + " has no result: " + Files.readString(folder.resolve("driver.log")));
+        }
+        FaultRun run = new FaultRun(folder, Files.readAllLines(report));
+        run.report.stream()
+                .filter(line -> Stream.of(Property.values()).noneMatch(property -> isEvidence(line, property)))
+                .forEach(line -> System.out.println("FAULTS " + name + " " + line));
+        Shell.run(folder, "rm -f member" + (run.violated().isEmpty() ? "; rm -rf n? copy" : ""));
+        return run;
+    }
+
+    private static void drive(List<String> command, Path log, Plan plan) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        builder.environment().keySet().removeIf(name -> name.matches("(?i)COORD.*|.*_proxy"));
+        Process driver = builder.start();
+        try {
+            driver.waitFor(
+                    600
+                            + 3L
+                                    * plan.steps().stream()
+                                            .mapToInt(Plan.Step::estimatedSeconds)
+                                            .sum(),
+                    TimeUnit.SECONDS);
+        } finally {
+            driver.descendants().forEach(ProcessHandle::destroyForcibly);
+            driver.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Command line of a class of the tests, with little use of the processor at its start. */
+    static List<String> java(Class<?> main, String... options) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-Dcom.google.protobuf.use_unsafe_pre22_gencode"));
+        command.addAll(List.of(options));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        return command;
+    }
+
+    List<Property> violated() {
+        return Stream.of(Property.values())
+                .filter(property -> report.stream().anyMatch(line -> isEvidence(line, property)))
+                .toList();
+    }
+
+    private static boolean isEvidence(String line, Property property) {
+        return line.startsWith(property + ": ");
+    }
+
+    @Override
+    public String toString() {
+        return String.join("\n", report) + "\nLogs and history: " + folder;
+    }
+}

@@ -1,0 +1,49 @@
+package dev.coordinator.system.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The fixed runs of every build. {@link FaultCampaign} has the long ones. */
+final class FaultsIT {
+
+    @Test
+    void guaranteesHoldThroughFaultsOfEachKind() throws Exception {
+        passes("tour", """
+            seed=1 nodes=3 TLS
+            CERTIFICATE_RELOAD+FREEZE_PRIMARY+FREEZE_LEADER:2
+            CLOCK_DRIFT+ISOLATE_PRIMARY+SPLIT:3
+            CLOCK_JUMP+LEADERSHIP_TRANSFER:0
+            DELAY+BRIDGE:2
+            CONNECTION_STORM+MUTE_LEADER:2
+            GREY_LEADER:2
+            BLOCKED_OUTPUT:0
+            HUNG_DISK:2
+            KILL_PRIMARY+KILL_LEADER:1
+            POWER_CUT:0
+            """);
+    }
+
+    @Test
+    void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
+        List<PlantedDefect> defects = List.of(PlantedDefect.values());
+
+        FaultRun run = FaultRun.of(
+                "planted",
+                Plan.parse("seed=2 nodes=3 ISOLATE_LEADER:2 FREEZE_LEADER:2"),
+                PlantedDefect.install(defects, folder));
+
+        assertThat(run.violated())
+                .as("%s", run)
+                .containsAll(defects.stream().map(defect -> defect.breaks).toList());
+    }
+
+    private static void passes(String name, String plan) throws Exception {
+        FaultRun run = FaultRun.of(name, Plan.parse(plan));
+
+        assertThat(run.violated()).as("%s", run).isEmpty();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.coordinator.system.faults;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.coordinator.system.faults.Fault.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Cluster and faults of a run. Its text repeats it: {@code seed=7 nodes=3 TLS DELAY+KILL_LEADER:4 POWER_CUT:1}. The
+ * seed chooses nodes and amounts; the timing of threads and packets isn't repeated.
+ */
+record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
+
+    private static final Pattern SHAPE = Pattern.compile("seed=(\\d+) nodes=([35])\\s+(.+)", Pattern.DOTALL);
+
+    enum Option {
+        TLS,
+        /** The cluster begins with the release of {@code -Dupgrade.from}. */
+        UPGRADE,
+        /** Round trips of 30 ms between the first two nodes, and of 80 ms to the third. */
+        THREE_SITES,
+        /** Probes check in every 10 ms, and nodes take snapshots as rarely as by default. */
+        MEASURED
+    }
+
+    /** Faults that are in force together, for at least this time. The cluster recovers after each step. */
+    record Step(List<Fault> faults, int seconds) {
+
+        static Step parse(String text) {
+            String[] parts = text.split(":", 2);
+            return new Step(
+                    Stream.of(parts[0].split("\\+", -1)).map(Fault::valueOf).toList(), Integer.parseInt(parts[1]));
+        }
+
+        String name() {
+            return faults.stream().map(Fault::name).collect(joining("+"));
+        }
+
+        int estimatedSeconds() {
+            return seconds + faults.stream().mapToInt(fault -> fault.seconds).sum();
+        }
+
+        @Override
+        public String toString() {
+            return name() + ":" + seconds;
+        }
+    }
+
+    static Plan parse(String text) {
+        Matcher parts = SHAPE.matcher(text.strip());
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "a plan looks like 'seed=7 nodes=3 TLS DELAY+KILL_LEADER:4', not: " + text);
+        }
+        Set<Option> options = EnumSet.noneOf(Option.class);
+        List<Step> steps = new ArrayList<>();
+        for (String word : parts.group(3).split("\\s+", -1)) {
+            if (word.contains(":")) {
+                steps.add(Step.parse(word));
+            } else {
+                options.add(Option.valueOf(word));
+            }
+        }
+        return new Plan(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)), options, steps);
+    }
+
+    /** Draws single and combined faults for about this time. */
+    static Plan seeded(long seed, int seconds) {
+        Random random = random(seed);
+        int nodes = random.nextInt(5) == 0 ? 5 : 3;
+        Set<Option> options = random.nextBoolean() ? Set.of(Option.TLS) : Set.of();
+        List<Step> steps = new ArrayList<>();
+        for (int left = seconds; left > 0; left -= steps.get(steps.size() - 1).estimatedSeconds()) {
+            steps.add(drawStep(random, options));
+        }
+        return new Plan(seed, nodes, options, steps);
+    }
+
+    /** The first numbers of {@link Random} are nearly equal for neighbouring seeds. */
+    static Random random(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    private static Step drawStep(Random random, Set<Option> options) {
+        List<Kind> kinds = new ArrayList<>();
+        if (random.nextBoolean()) {
+            kinds.add(Kind.BACKGROUND);
+        }
+        if (random.nextInt(3) == 0) {
+            kinds.add(Kind.CLIENT);
+        }
+        kinds.addAll(
+                switch (random.nextInt(7)) {
+                    case 0 -> List.of(Kind.PROCEDURE);
+                    case 1, 2 -> List.of(Kind.NETWORK);
+                    case 3, 4 -> List.of(Kind.NODE);
+                    default -> List.of(Kind.NETWORK, Kind.NODE);
+                });
+        List<Fault> faults = new ArrayList<>();
+        for (Kind kind : kinds) {
+            List<Fault> choice = Stream.of(Fault.values())
+                    .filter(fault -> fault.kind == kind)
+                    .filter(fault -> fault != Fault.CERTIFICATE_RELOAD || options.contains(Option.TLS))
+                    .toList();
+            faults.add(choice.get(random.nextInt(choice.size())));
+        }
+        // Some faults outlast a steady lease.
+        return new Step(faults, random.nextInt(5) == 0 ? 14 : 1 + random.nextInt(5));
+    }
+
+    /** Without the faults that need other abilities. */
+    Plan within(Set<Ability> abilities) {
+        List<Step> possible = steps.stream()
+                .map(step -> new Step(
+                        step.faults().stream()
+                                .filter(fault -> abilities.containsAll(fault.needs))
+                                .toList(),
+                        step.seconds()))
+                .filter(step -> !step.faults().isEmpty())
+                .toList();
+        return new Plan(seed, nodes, options, possible);
+    }
+
+    boolean has(Option option) {
+        return options.contains(option);
+    }
+
+    boolean needs(Ability ability) {
+        return steps.stream().flatMap(step -> step.faults().stream()).anyMatch(fault -> fault.needs.contains(ability));
+    }
+
+    @Override
+    public String toString() {
+        return "seed=" + seed + " nodes=" + nodes + " "
+                + Stream.concat(options.stream().sorted(), steps.stream())
+                        .map(Object::toString)
+                        .collect(joining(" "));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.coordinator.system.faults;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class PlanTest {
+
+    private static final List<Plan> CAMPAIGN = LongStream.rangeClosed(1, 100)
+            .mapToObj(seed -> Plan.seeded(seed, 100))
+            .toList();
+
+    @Test
+    void seedAndTextRepeatAPlan() {
+        for (Plan plan : CAMPAIGN) {
+            assertThat(Plan.seeded(plan.seed(), 100)).isEqualTo(plan);
+            assertThat(Plan.parse(plan.toString())).isEqualTo(plan);
+        }
+    }
+
+    @Test
+    void campaignHasEveryFaultAndBothSizesOfClusters() {
+        assertThat(CAMPAIGN.stream()
+                        .flatMap(plan -> plan.steps().stream())
+                        .flatMap(step -> step.faults().stream())
+                        .collect(toSet()))
+                .isEqualTo(Stream.of(Fault.values())
+                        .filter(fault -> fault.kind != Fault.Kind.ON_REQUEST)
+                        .collect(toSet()));
+        assertThat(CAMPAIGN).extracting(Plan::nodes).contains(3, 5);
+    }
+
+    @Test
+    void faultsThatTheMachineCannotMakeAreLeftOut() {
+        Plan plan = Plan.parse("seed=1 nodes=3 TLS DELAY+KILL_LEADER:2 POWER_CUT:1 CLOCK_JUMP:1");
+
+        assertThat(plan.within(Set.of(Ability.CLOCKS))).hasToString("seed=1 nodes=3 TLS KILL_LEADER:2 CLOCK_JUMP:1");
+    }
+}

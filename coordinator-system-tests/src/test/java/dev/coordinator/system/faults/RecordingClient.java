@@ -1,0 +1,164 @@
+package dev.coordinator.system.faults;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import dev.coordinator.system.faults.check.Event;
+import dev.coordinator.system.faults.check.Event.Stamp;
+import dev.coordinator.system.faults.check.History;
+import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Process that is an instance of several pools, with the client library of one language.
+ *
+ * <p>Its arguments are {@code INSTANCE NODES AUTHORITY STEADY_POOL POOL...}; the authority is empty without TLS. As
+ * primary of any pool but the steady one, it writes checkpoints in a second thread. Each line of its output begins with
+ * {@code NANOSECONDS POOL EPOCH}, by CLOCK_MONOTONIC, and continues with one of:
+ *
+ * <ul>
+ *   <li>{@code began NAME=VALUE...}: the work has started, with these checkpoints
+ *   <li>{@code held}: every 20 ms. The time is read before the library is asked
+ *   <li>{@code sent NAME=VALUE}, {@code confirmed NAME=VALUE}: a write. Four names take turns
+ *   <li>{@code ended}
+ * </ul>
+ */
+final class RecordingClient {
+
+    /** A primary reports much more often. */
+    private static final Duration RECENT = Duration.ofMillis(300);
+
+    enum Language {
+        JAVA,
+        PYTHON,
+        NODE,
+        GO;
+
+        /** At least two, so that they can contend. */
+        static List<Language> within(Set<Ability> abilities) {
+            List<Language> languages = new ArrayList<>(List.of(values()));
+            languages.removeIf(language -> language != JAVA && !abilities.contains(Ability.valueOf(language.name())));
+            return languages.size() > 1 ? languages : List.of(JAVA, JAVA);
+        }
+
+        private List<String> command(Path folder) {
+            return switch (this) {
+                case JAVA -> FaultRun.java(RecordingMember.class, "-Xmx96m");
+                case PYTHON ->
+                    List.of(InstalledTools.require("python3").toString(), "-B", source("recording_member.py"));
+                case NODE -> List.of(InstalledTools.require("node").toString(), source("recording-member.mjs"));
+                case GO -> List.of(folder.resolve("member").toString());
+            };
+        }
+
+        private static String source(String name) {
+            return Ability.SOURCES.resolve(name).toString();
+        }
+    }
+
+    final int host;
+    final String instance;
+
+    private final Language language;
+    private final Path folder;
+    private final History history;
+    private final List<String> command;
+    private final Map<String, Event.Held> latest = new ConcurrentHashMap<>();
+    private Optional<Running> running = Optional.empty();
+
+    private record Running(Process process, Thread reader) {}
+
+    /** @param wrapper beginning of its command line */
+    RecordingClient(Language language, int host, List<String> wrapper, Path folder, History history) {
+        this.language = language;
+        this.host = host;
+        this.folder = folder;
+        this.history = history;
+        instance = language.name().toLowerCase(Locale.ROOT) + "-" + host;
+        command = new ArrayList<>(wrapper);
+    }
+
+    /** Pool of this instance alone. */
+    String steadyPool() {
+        return Probes.PREFIX + "steady-" + instance;
+    }
+
+    void start(ThreeNodes nodes, List<Integer> all, boolean usesTls) throws IOException {
+        String scheme = usesTls ? "https://" : "http://";
+        command.addAll(language.command(folder));
+        command.addAll(List.of(
+                instance,
+                all.stream()
+                        .map(node -> language == Language.JAVA ? nodes.api(node) : scheme + nodes.http(node))
+                        .collect(joining(",")),
+                usesTls ? folder.resolve("ca.crt").toString() : "",
+                steadyPool(),
+                Probes.CONTESTED,
+                Probes.MOVING));
+        startAgain();
+    }
+
+    void startAgain() throws IOException {
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve(instance + ".log").toFile()))
+                .start();
+        running = Optional.of(new Running(
+                process,
+                Threads.start(instance, () -> process.inputReader(UTF_8).lines().forEach(this::record))));
+    }
+
+    private void record(String line) {
+        List<String> words = List.of(line.strip().split(" ", -1));
+        long at = Long.parseLong(words.get(0));
+        String pool = words.get(1);
+        long epoch = Long.parseLong(words.get(2));
+        TreeMap<String, Stamp> values = new TreeMap<>();
+        words.stream()
+                .skip(4)
+                .map(word -> word.split("=", 2))
+                .forEach(pair -> values.put(pair[0], Stamp.parse(pair[1])));
+        Event event = switch (words.get(3)) {
+            case "began" -> new Event.Began(at, pool, instance, epoch, values);
+            case "held" -> new Event.Held(at, pool, instance, epoch);
+            case "sent" ->
+                new Event.WriteSent(
+                        at, pool, values.firstKey(), values.firstEntry().getValue());
+            case "confirmed" ->
+                new Event.WriteConfirmed(
+                        at, pool, values.firstKey(), values.firstEntry().getValue());
+            case "ended" -> new Event.Ended(at, pool, instance, epoch);
+            default -> throw new IllegalStateException(instance + " printed " + line);
+        };
+        history.add(event);
+        if (event instanceof Event.Held held) {
+            latest.put(pool, held);
+        }
+    }
+
+    boolean holds(String pool) {
+        Event.Held held = latest.get(pool);
+        return held != null && System.nanoTime() - held.at() < RECENT.toNanos();
+    }
+
+    ProcessHandle handle() {
+        return running.orElseThrow().process().toHandle();
+    }
+
+    /** Also reads its last lines, which {@link Process#destroyForcibly} would discard. */
+    void kill() throws InterruptedException {
+        handle().destroyForcibly();
+        running.orElseThrow().reader().join();
+    }
+}

@@ -1,0 +1,380 @@
+package dev.coordinator.system.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.CliRunner;
+import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.faults.Network.Link;
+import dev.coordinator.system.faults.Plan.Option;
+import dev.coordinator.system.faults.check.Availability;
+import dev.coordinator.system.faults.check.Coverage;
+import dev.coordinator.system.faults.check.Event.Incident;
+import dev.coordinator.system.faults.check.Event.Phase;
+import dev.coordinator.system.faults.check.History;
+import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Nodes, clients and probes of a run, and which nodes must serve. A fault announces the nodes that it takes out of
+ * service before it acts; the history has that as its phases.
+ */
+final class Stage {
+
+    /** Log events that report a defect. */
+    private static final Pattern DEFECT = Pattern.compile(
+            " event=(dual-claim|answer-not-made|(caller|reader|peer)-not-answered|query-failed|request-not-served)\\b.*");
+
+    static final int FAIL_STOP = 70;
+    static final int KILLED = 137;
+    static final int STOPPED = 143;
+
+    final Path folder;
+    final History history;
+    final Random random;
+    final List<Integer> all;
+    final ThreeNodes nodes;
+    final Probes probes;
+    final List<RecordingClient> clients = new ArrayList<>();
+    final List<SickNode> patients = new ArrayList<>();
+    final List<LoopDisk> disks = new ArrayList<>();
+    final List<SkewedClock> clocks = new ArrayList<>();
+
+    /** Release of each node at its next start. */
+    final List<Path> releases;
+
+    final Path testedRelease;
+
+    private final Plan plan;
+    private final Optional<Network> network;
+    private final List<String> notes;
+    private final Set<Integer> impaired = new HashSet<>();
+
+    /** Nodes that have stopped although no fault has hit them. */
+    private final Set<Integer> bystanders = new HashSet<>();
+
+    private Set<Integer> serving = Set.of();
+    private Plan.Step step = new Plan.Step(List.of(), 0);
+
+    /** @param notes receives lines for the report */
+    Stage(Path folder, Path release, Plan plan, Set<Ability> abilities, History history, List<String> notes)
+            throws IOException, InterruptedException {
+        this.folder = folder;
+        this.plan = plan;
+        this.history = history;
+        this.notes = notes;
+        testedRelease = release;
+        random = Plan.random(~plan.seed());
+        all = IntStream.range(0, plan.nodes()).boxed().toList();
+        List<RecordingClient.Language> languages = RecordingClient.Language.within(abilities);
+        int hosts = all.size() + languages.size();
+        network = abilities.contains(Ability.NETWORK)
+                ? Optional.of(
+                        new Network(folder, IntStream.range(0, hosts).boxed().toList(), plan.seed()))
+                : Optional.empty();
+        if (plan.has(Option.THREE_SITES)) {
+            network()
+                    .impair(Link.between(Set.of(0), Set.of(1)), Impairment.delay(Duration.ofMillis(15), Duration.ZERO));
+            network()
+                    .impair(
+                            Link.between(Set.of(0, 1), Set.of(2)),
+                            Impairment.delay(Duration.ofMillis(40), Duration.ZERO));
+        }
+        for (int node : all) {
+            patients.add(new SickNode(address(node)));
+            if (abilities.contains(Ability.DISKS)) {
+                disks.add(new LoopDisk(folder.resolve("disk-" + node), data(node)));
+            }
+            if (abilities.contains(Ability.CLOCKS)) {
+                clocks.add(new SkewedClock(folder.resolve("skewed_clock.so"), folder.resolve("clock-" + node)));
+            }
+        }
+        releases =
+                new ArrayList<>(Collections.nCopies(all.size(), plan.has(Option.UPGRADE) ? earlierRelease() : release));
+        nodes = ThreeNodes.onHosts(
+                folder,
+                all.stream().map(this::address).toList(),
+                plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE,
+                plan.has(Option.TLS) ? Optional.of(new TestAuthority("Faults")) : Optional.empty(),
+                this::start);
+        probes = new Probes(nodes, all, history, Duration.ofMillis(plan.has(Option.MEASURED) ? 10 : 100));
+        for (RecordingClient.Language language : languages) {
+            int host = all.size() + clients.size();
+            clients.add(new RecordingClient(language, host, on(host), folder, history));
+        }
+    }
+
+    private ServerProcess start(int node, Path configuration, Path output) throws IOException {
+        List<String> wrapper = new ArrayList<>(on(node));
+        wrapper.add("env");
+        if (!plan.has(Option.MEASURED)) {
+            wrapper.add("COORDINATOR_RAFT_SNAPSHOT_INTERVAL=10s");
+        }
+        if (!clocks.isEmpty()) {
+            wrapper.addAll(clocks.get(node).environment());
+        }
+        return patients.get(node).start(wrapper, releases.get(node), configuration, output, "");
+    }
+
+    static Path earlierRelease() {
+        String checkout = System.getProperty("upgrade.from", "");
+        assertThat(checkout)
+                .as("-Dupgrade.from, a built checkout of an earlier release")
+                .isNotEmpty();
+        return Path.of(checkout);
+    }
+
+    private String address(int host) {
+        return network.isPresent() ? Network.address(host) : "127.0.0.1";
+    }
+
+    private List<String> on(int host) {
+        return network.map(hosts -> hosts.on(host)).orElse(List.of());
+    }
+
+    Network network() {
+        return network.orElseThrow();
+    }
+
+    Path data(int node) {
+        return folder.resolve("n" + node);
+    }
+
+    void note(String text) {
+        notes.add(text);
+    }
+
+    /** Starts the workload, and waits until all its parts work. */
+    void awaitStart() throws IOException {
+        Threads.waitFor("the first leader", () -> {
+            for (int node : all) {
+                assertThat(nodes.process(node).isAlive())
+                        .as(nodes.process(node).output())
+                        .isTrue();
+            }
+            return leaderAmong(all).isPresent();
+        });
+        probes.start(clients.stream().map(RecordingClient::steadyPool).toList());
+        for (RecordingClient client : clients) {
+            client.start(nodes, all, plan.has(Option.TLS));
+        }
+        awaitPrimaries();
+        recover();
+    }
+
+    private void awaitPrimaries() {
+        for (RecordingClient client : clients) {
+            Threads.waitFor("a primary of " + client.steadyPool(), () -> client.holds(client.steadyPool()));
+        }
+        primaryOf(Probes.MOVING);
+        primaryOf(Probes.CONTESTED);
+    }
+
+    RecordingClient primaryOf(String pool) {
+        return Threads.awaiting("a primary of " + pool)
+                .until(
+                        () -> clients.stream()
+                                .filter(client -> client.holds(pool))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    void begin(Plan.Step next) {
+        step = next;
+    }
+
+    /** The least time for which the faults of this step last. */
+    Duration duration() {
+        return Duration.ofSeconds(step.seconds());
+    }
+
+    /** Announces that these nodes are about to fail. */
+    void impair(Collection<Integer> victims) {
+        impaired.addAll(victims);
+        List<Integer> rest = others(impaired);
+        expectService(isMajority(rest) ? rest : List.of());
+    }
+
+    /** Announces that these nodes may fail, and yet the others must serve, although they are no majority. */
+    void impairWithoutOutage(Collection<Integer> victims) {
+        assertThat(impaired).as("nodes that have failed before").isEmpty();
+        impaired.addAll(victims);
+        expectService(others(impaired));
+    }
+
+    private void expectService(List<Integer> rest) {
+        serving = Set.copyOf(rest);
+        history.add(new Phase(System.nanoTime(), step.name(), serving));
+        FaultDriver.log("must serve: " + rest);
+    }
+
+    List<Integer> others(Collection<Integer> some) {
+        return all.stream().filter(node -> !some.contains(node)).toList();
+    }
+
+    private boolean isMajority(Collection<Integer> some) {
+        return some.size() > all.size() / 2;
+    }
+
+    /** The leader, or another healthy node if an earlier fault of this step leaves none. */
+    int leader() {
+        List<Integer> healthy = impaired.size() < all.size() ? others(impaired) : all;
+        int fallback = healthy.get(random.nextInt(healthy.size()));
+        long giveUp = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+        return Threads.awaiting("a leader")
+                .until(
+                        () -> leaderAmong(healthy),
+                        found -> found.isPresent() || (!impaired.isEmpty() && System.nanoTime() > giveUp))
+                .orElse(fallback);
+    }
+
+    private Optional<Integer> leaderAmong(List<Integer> some) {
+        return some.stream()
+                .flatMap(node -> nodes.status(node).stream())
+                .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
+                .max(Comparator.comparingLong(StatusResponse::getTerm))
+                .map(status -> Integer.parseInt(status.getNodeId().substring(1)));
+    }
+
+    /** The leader, then the other nodes in a random order. */
+    List<Integer> leaderFirst() {
+        int leader = leader();
+        List<Integer> order = new ArrayList<>(others(List.of(leader)));
+        Collections.shuffle(order, random);
+        order.add(0, leader);
+        return order;
+    }
+
+    StatusResponse status(int node) {
+        return Threads.awaiting("the status of n" + node)
+                .until(() -> nodes.status(node), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Runs a command of coordctl until it succeeds. All commands on a cluster may be repeated. */
+    void operate(String... arguments) {
+        CliRunner coordctl = new CliRunner().with("COORDCTL_ENDPOINTS", String.join(",", nodes.endpoints()));
+        if (plan.has(Option.TLS)) {
+            coordctl.with("COORDCTL_CA", folder.resolve("ca.crt").toString());
+        }
+        Threads.awaiting("coordctl " + String.join(" ", arguments))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    CliRunner.Result result = coordctl.run(arguments);
+                    FaultDriver.log(result.toString());
+                    return result.status() == 0;
+                });
+    }
+
+    /**
+     * Keeps the faults for their time, and then until each node that must serve has done so. So a fault that stops the
+     * service lasts long enough for the checker to see that.
+     */
+    void hold() {
+        if (impaired.isEmpty()) {
+            expectService(all);
+        }
+        long until = System.nanoTime() + duration().toNanos();
+        long giveUp = until + Availability.BOUND.toNanos();
+        Threads.awaiting("the end of " + step)
+                .atMost(duration().plus(Threads.PATIENCE))
+                .until(() -> {
+                    noticeStoppedNodes();
+                    return System.nanoTime() > giveUp
+                            || (System.nanoTime() > until
+                                    && serving.stream().allMatch(node -> probes.hasServed(node, until)));
+                });
+    }
+
+    private void noticeStoppedNodes() {
+        List<Integer> stopped = others(impaired).stream()
+                .filter(node -> !nodes.process(node).isAlive())
+                .toList();
+        if (!stopped.isEmpty()) {
+            impair(stopped);
+            bystanders.addAll(stopped);
+        }
+    }
+
+    /** A node may stop itself because its disk fails, or because it is a stalled leader. Any other end is an incident. */
+    private void judgeEnd(int node) throws IOException {
+        ServerProcess process = nodes.process(node);
+        boolean isVictim = !bystanders.remove(node);
+        if (isVictim && (process.exitStatus() == KILLED || process.exitStatus() == STOPPED)) {
+            return;
+        }
+        Threads.pause(Duration.ofMillis(500)); // for its last lines
+        String why = process.output()
+                .lines()
+                .filter(line -> line.contains("event=fail-stop"))
+                .reduce("", (earlier, later) -> later);
+        String text = "n%d stopped with %d in %s: %s".formatted(node, process.exitStatus(), step, why);
+        boolean hasBadDisk = isVictim && step.faults().stream().anyMatch(fault -> fault.needs.contains(Ability.DISKS));
+        if (process.exitStatus() == FAIL_STOP && (hasBadDisk || why.contains("stalled"))) {
+            FaultDriver.log(text);
+        } else {
+            history.add(new Incident(text));
+        }
+    }
+
+    /** Starts the nodes that have stopped, as systemd does, and waits until all have caught up and serve. */
+    void recover() {
+        long since = System.nanoTime();
+        Threads.waitFor("the recovery from " + step, () -> {
+            noticeStoppedNodes();
+            for (int node : all) {
+                if (!nodes.process(node).isAlive()) {
+                    judgeEnd(node);
+                    nodes.restart(node);
+                }
+            }
+            long recently =
+                    Math.max(since, System.nanoTime() - Duration.ofSeconds(2).toNanos());
+            return all.stream().allMatch(node -> isUpToDate(node, recently));
+        });
+        impaired.clear();
+        serving = Set.copyOf(all);
+        history.add(new Phase(System.nanoTime(), Coverage.HEALTHY, serving));
+        FaultDriver.log("recovered");
+    }
+
+    /** Whether the node has answered a check-in and a linearizable read that were sent after this time. */
+    boolean isUpToDate(int node, long since) {
+        return probes.hasServed(node, since) && probes.hasRead(node, since);
+    }
+
+    /** Waits until each pool has a primary, stops the workload, and records what the nodes have stored. */
+    void finish() throws IOException, InterruptedException {
+        awaitPrimaries();
+        Threads.awaiting("a complete workload").until(() -> Coverage.gapsOfWorkload(history), List::isEmpty);
+        recover();
+        history.add(new Phase(System.nanoTime(), Coverage.HEALTHY, Set.of()));
+        for (RecordingClient client : clients) {
+            client.kill();
+        }
+        probes.stop();
+        new FinalState(nodes, all, history).record();
+        for (int node : all) {
+            DEFECT.matcher(Files.readString(folder.resolve("n" + node + ".log")))
+                    .results()
+                    .forEach(line -> history.add(new Incident("n" + node + " logged" + line.group())));
+        }
+    }
+}
