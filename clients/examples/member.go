@@ -24,7 +24,7 @@ func main() {
 	}
 	pool, instance := os.Args[1], os.Args[2]
 
-	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
 	member := coordinator.Member{Pool: pool, Instance: instance}
 	err := member.Run(ctx, work) // whenever this instance is primary

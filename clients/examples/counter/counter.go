@@ -22,7 +22,7 @@ func main() {
 	if len(os.Args) != 3 {
 		log.Fatal("usage: counter POOL INSTANCE")
 	}
-	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer cancel()
 	member := coordinator.Member{Pool: os.Args[1], Instance: os.Args[2], LeaseTTL: 20 * time.Second, Spread: true}
 	if err := member.Run(ctx, work); err != nil {
