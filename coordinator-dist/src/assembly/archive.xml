@@ -126,7 +126,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- Sources from which clients in other languages are generated, and examples of fencing. -->
+    <!-- Sources from which clients in other languages are generated, recipes, and examples of fencing. -->
     <fileSet>
       <directory>../coordinator-proto/src/main/protobuf/coordinator/v1</directory>
       <outputDirectory>coordinator-proto/src/main/protobuf/coordinator/v1</outputDirectory>
@@ -149,6 +149,12 @@
       <includes>
         <include>openapi.json</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../coordinator-spring-boot-example/src/test/java/dev/coordinator/recipes</directory>
+      <outputDirectory>coordinator-spring-boot-example/src/test/java/dev/coordinator/recipes</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
