@@ -1,6 +1,6 @@
 ----------------------------- MODULE Guarantees -----------------------------
 (***************************************************************************)
-(* Guarantees of Lease. S2, S3 and S5 are about steps, S1 and S7 about     *)
+(* Guarantees of Lease. S2, S3 and S5 are about steps, the others about    *)
 (* states. The witnesses show that the events concerned happen.            *)
 (***************************************************************************)
 EXTENDS Lease
@@ -43,6 +43,10 @@ S5 == [][BlocksGrants(pool) => \/ Stays
 DeadInstances == {i \in Instances : \A p \in Processes : p[1] = i => ~Alive(p)}
 S7 == idle <= 1 + Cardinality(Restartable) + 2 * Cardinality(DeadInstances)
 
+(* A new primary sees every confirmed write: a process that holds a lease  *)
+(* has the latest checkpoints.                                             *)
+S9 == \A p \in Processes : Holds(p) => p \in upToDate.procs
+
 -----------------------------------------------------------------------------
 (* For TLC. Only differences of times and of epochs decide anything, so    *)
 (* states that differ by a shift are equal, and the search is finite.      *)
@@ -52,6 +56,7 @@ Lag(epoch) == epochs - epoch
 InTransit(kind, p) ==
   {m \in net : IF kind = "checkIn" THEN m.kind = kind /\ m.from = p ELSE m.kind # "checkIn" /\ m.to = p}
 AgeIf(relevant, t) == IF relevant THEN Age(t) ELSE MaxDelay + 1
+Shifted(S) == {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "checkIn" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in S}
 \* The view also drops what can no longer matter, such as a seq when no older message is in transit.
 View ==
   <<reading - applied, gain, ttl, stable, idle,
@@ -67,7 +72,9 @@ View ==
       !.ignoreBefore = AgeIf(\E m \in InTransit("checkIn", p) \cup InTransit("response", p) :
                                m.at < procs[p].ignoreBefore, @),
       !.epoch = IF \E m \in InTransit("response", p) : m.epoch < epochs THEN Lag(@) ELSE Min(Lag(@), 1)]],
-    {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "checkIn" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in net},
+    Shifted(net),
+    IF Has("reload") /\ HasLease(pool) /\ pool.holder \in members[pool.holder[1]].dead THEN Age(replacedSeq) ELSE 0,
+    IF Has("checkpoints") THEN <<{p \in upToDate.procs : Holds(p)}, Shifted(upToDate.responses \cap net)>> ELSE 0,
     AgeIf(\E m \in InTransit("checkIn", pool.holder) : m.at <= grant.at, grant.at)>>
 InstanceSymmetry == Permutations(Instances)
 
@@ -91,6 +98,9 @@ NoSupersededGrant ==
 \* A second run proves itself and replaces the one that holds the lease (10 steps).
 NoRivalRun == [][~\E i \in Instances : /\ members[i].run # None /\ Holds(members[i].run)
                                       /\ members'[i].run \notin {None, members[i].run}]_vars
+\* A replaced run ends its lease before the deadline (13 steps).
+NoReload == [][~(HasLease(pool) /\ pool.holder \in members[pool.holder[1]].dead /\ ~HasLease(pool')
+                 /\ applied' < pool.deadline /\ procs[pool.holder].life = "alive")]_vars
 \* A deleted pool grants again, after its deadline (10 steps).
 NoDeletedLease == [][~(pool.state = "quiet" /\ grant'.epoch > grant.epoch)]_vars
 \* In a stable phase a pool waits for a dead designated instance (16 steps).

@@ -43,6 +43,10 @@
 \*   Replacement: only the last primary may follow (S7 in 21 steps)
 \*   ReplaceDesignated: a designated instance is never replaced (S7 in 22 steps)
 \*   ChooseFresh: a stale instance may be designated again and again (S7 in 21 steps)
+\*   LateStopEndsNothing: a delayed check-in of a replaced run, from before its grant, ends its lease (S5 in
+\*       12 steps, S1 in 16 steps)
+\*   OnlyHolderWrites: a write of checkpoints is applied although its epoch has ended (S9 in 11 steps)
+\*   SentUntilReported: only the response that grants the lease contains the checkpoints (S9 in 8 steps)
 \*   NoUnsafeNow: an operator ends the lease at once (S1 in 7 steps, S5 in 3 steps)
 \*
 \* NoUnsafeNow and TrueSupersedes are the documented exceptions: an operator's --unsafe-now, and a false
@@ -67,7 +71,10 @@
 \*   - Pause, cordon, failback, bootstrap and flap damping only affect that choice. An eviction is a forced
 \*     drain of a run that never returns. A scheduled switchover is a switchover.
 \*   - Dual claims, duplicate ids, history and reasons decide nothing. Versions 1 and 2 of the rules differ
-\*     only in these and in failback, so the model holds for both.
+\*     only in these and in failback, so the model holds for both. The features "reload" and "checkpoints"
+\*     add version 3. A stated lease is a change of the TTL, and a leave is a release.
+\*   - With "checkpoints", every check-in that a process builds while it holds a lease writes. The model has
+\*     no values, only who has the latest ones.
 
 EXTENDS Integers, FiniteSets, TLC
 
@@ -108,12 +115,14 @@ VARIABLES
   members,     \* what the pool remembers of each instance
   procs,       \* each process of an instance: the lease that it holds
   net,         \* messages in transit
+  replacedSeq, \* with "reload": the last applied seq of the run that was replaced
+  upToDate,    \* with "checkpoints": the processes, and the responses, that have the latest checkpoints
   grant,       \* for the guarantees only: the last grant ever made, and its check-in
   stable,      \* for S7 only: the stable phase: from now on nothing fails
   idle         \* for S7 only: for how long the pool could have had a primary and had none
 clocks == <<now, reading, gain>>
 ghosts == <<grant, stable, idle>>
-vars == <<clocks, applied, ttl, epochs, pool, members, procs, net, ghosts>>
+vars == <<clocks, applied, ttl, epochs, pool, members, procs, net, replacedSeq, upToDate, ghosts>>
 
 -----------------------------------------------------------------------------
 (* State and initial state.                                                *)
@@ -137,6 +146,7 @@ Init ==
   /\ procs = TLCEval([p \in Processes |-> Process(IF p[2] = 1 THEN "alive" ELSE "notStarted")])
   /\ grant = [epoch |-> 0, at |-> Never, to |-> None]
   /\ stable = FALSE /\ idle = 0
+  /\ replacedSeq = Never /\ upToDate = [procs |-> {}, responses |-> {}]
 
 -----------------------------------------------------------------------------
 (* The network. A message is delivered any number of times, or never, and  *)
@@ -193,11 +203,14 @@ AcceptLease(p, epoch, since, valid) ==
   ELSE procs
 
 Receive(a) ==
+  /\ UNCHANGED replacedSeq
   /\ a.kind # "checkIn" /\ Alive(a.to)
   /\ net' \in AfterDelivery(a)
   /\ procs' = IF a.kind = "prove" THEN [procs EXCEPT ![a.to].proves = TRUE]
               ELSE IF a.at < procs[a.to].ignoreBefore /\ ~Breaks("HoldingNothingIsBinding") THEN procs
               ELSE AcceptLease(a.to, a.epoch, IF Breaks("CountFromSend") THEN now ELSE a.at, a.valid)
+  /\ upToDate' = IF ~Has("checkpoints") \/ procs'[a.to].epoch = procs[a.to].epoch THEN upToDate
+                 ELSE [upToDate EXCEPT !.procs = IF a \in upToDate.responses THEN @ \cup {a.to} ELSE @ \ {a.to}]
   /\ UNCHANGED <<clocks, applied, ttl, epochs, pool, members, ghosts>>
 
 (* A nudge asks for a check-in and grants nothing.                         *)
@@ -297,6 +310,23 @@ Registered(m, s) ==
         dead |-> member.dead \cup (IF takesOver THEN others ELSE {})
                              \cup (IF m.supersedes THEN Predecessors(p) ELSE {})]]
 
+(* A replaced run holds its lease until it reports that it has stopped.    *)
+IsFromPredecessor(m, pl) ==
+  /\ Has("reload") /\ SenderCheck(m) = "replaced" /\ HasLease(pl) /\ pl.holder = m.from
+  /\ m.at > replacedSeq \/ Breaks("LateStopEndsNothing")
+
+(* A write is applied before the rest of its check-in. The holder receives *)
+(* the checkpoints until it reports its epoch.                             *)
+Writes(m, pl) ==
+  /\ m.epoch # 0
+  /\ \/ (SenderCheck(m) = "current" \/ IsFromPredecessor(m, pl)) /\ IsHolder(pl, m.from) /\ m.epoch = pl.epoch
+     \/ Breaks("OnlyHolderWrites")
+
+UpToDateAfter(m, pl, granted) ==
+  LET written == IF Writes(m, pl) THEN [procs |-> upToDate.procs \cap {m.from}, responses |-> {}] ELSE upToDate
+      delivers == granted \/ (m.report # "hold" /\ ~Breaks("SentUntilReported"))
+  IN [written EXCEPT !.responses = (@ \cap net') \cup (IF delivers THEN net' \ net ELSE {})]
+
 (* The leader closes a batch: the timestamp is read after everything in    *)
 (* the batch was received.                                                 *)
 Timestamp == IF Breaks("NoCatchUp") THEN Min(reading, applied + Ahead) ELSE reading
@@ -318,13 +348,18 @@ CheckIn(m) ==
                 /\ grant' = IF o.granted THEN [epoch |-> o.pool.epoch, at |-> m.at, to |-> p] ELSE grant
                 /\ members' = st
                 /\ \E rest \in AfterDelivery(m) : net' = rest \cup Validity(p, m.at, o.pool.epoch, o.valid)
-           ELSE /\ pool' = Chosen(AfterExpiry(s), members, s)
+           ELSE /\ pool' = Chosen(IF IsFromPredecessor(m, AfterExpiry(s)) /\ m.report \in {"nothing", "release"}
+                                  THEN Ended(AfterExpiry(s)) ELSE AfterExpiry(s), members, s)
                 /\ members' = IF sender = "prove" THEN [members EXCEPT ![p[1]].challenged = p] ELSE members
                 /\ \E rest \in AfterDelivery(m) :
                      net' = rest \cup (IF sender = "prove" THEN Challenge(p, m.at) ELSE {})
                                  \cup (IF sender = "stale" /\ Breaks("StaleGetsNothing") /\ IsHolder(AfterExpiry(s), p)
                                        THEN Validity(p, m.at, AfterExpiry(s).epoch, Valid) ELSE {})
                 /\ UNCHANGED <<epochs, grant>>
+        /\ replacedSeq' = IF ~Has("reload") THEN replacedSeq
+                          ELSE IF sender = "takesOver" THEN members[p[1]].seq
+                          ELSE IF IsFromPredecessor(m, AfterExpiry(s)) THEN Max(replacedSeq, m.at) ELSE replacedSeq
+        /\ upToDate' = IF Has("checkpoints") THEN UpToDateAfter(m, AfterExpiry(s), grant' # grant) ELSE upToDate
   /\ Cardinality(net') <= MaxFlight
 
 (* A designated instance holds nothing: this never happens.                *)
@@ -413,10 +448,12 @@ Stabilize ==
 
 (* TLCEval only makes TLC compute a function at once.                      *)
 Next ==
-  \/ Tick \/ ChangeLeader \/ Stabilize \/ Lose \/ TickEntry \/ GrantWithoutCheckIn
-  \/ Drain("planned") \/ Drain("forced") \/ CancelDrain \/ Delete \/ Restore \/ SetTtl \/ UnsafeNow
-  \/ \E p \in Processes : Start(p) \/ Crash(p) \/ SendCheckIn(p) \/ Nudge(p)
+  \/ /\ \/ Tick \/ ChangeLeader \/ Stabilize \/ Lose \/ TickEntry \/ GrantWithoutCheckIn
+        \/ Drain("planned") \/ Drain("forced") \/ CancelDrain \/ Delete \/ Restore \/ SetTtl \/ UnsafeNow
+        \/ \E p \in Processes : Start(p) \/ Crash(p) \/ SendCheckIn(p) \/ Nudge(p)
+     /\ UNCHANGED <<replacedSeq, upToDate>>
   \/ \E m \in net : CheckIn(m) \/ Receive(m)
+
 Spec == Init /\ [][Next]_vars
 
 =============================================================================

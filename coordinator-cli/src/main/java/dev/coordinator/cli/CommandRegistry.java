@@ -45,6 +45,10 @@ import dev.coordinator.cli.instance.InstancesCommand;
 import dev.coordinator.cli.instance.LeaveCommand;
 import dev.coordinator.cli.join.JoinPoolCommand;
 import dev.coordinator.cli.operation.CallOffCommand;
+import dev.coordinator.cli.operation.CheckpointClearCommand;
+import dev.coordinator.cli.operation.CheckpointCommand;
+import dev.coordinator.cli.operation.CheckpointSetCommand;
+import dev.coordinator.cli.operation.CheckpointShowCommand;
 import dev.coordinator.cli.operation.CordonCommand;
 import dev.coordinator.cli.operation.EvictCommand;
 import dev.coordinator.cli.operation.FailoverCommand;
@@ -124,6 +128,13 @@ final class CommandRegistry {
         factories.put("rebalance", RebalanceCommand::new);
         factories.put("apply", ApplyCommand::new);
         factories.put("export", ExportCommand::new);
+        factories.put(
+                "checkpoint",
+                () -> group(
+                        new CheckpointCommand(),
+                        new CheckpointShowCommand(),
+                        new CheckpointSetCommand(),
+                        new CheckpointClearCommand()));
         factories.put("check-in", CheckInCommand::new);
         factories.put("leave", LeaveCommand::new);
         factories.put("join", JoinPoolCommand::new);

@@ -154,7 +154,7 @@ final class CheckInProcessor {
         }
     }
 
-    /** Records a duplicate id: a replaced incarnation continues to check in. A late check-in does not count. */
+    /** Records a duplicate id: a replaced incarnation continues to check in. A late check-in does not count, nor does one from the address of the current incarnation: that is a reload. */
     private void detectDuplicateId(Pool pool, Instance instance, Command.CheckIn checkIn) {
         if (context.usesRules(RulesVersion.V2)
                 && instance.incarnationHistory().isLate(checkIn.incarnation(), checkIn.seq())) {
@@ -162,7 +162,10 @@ final class CheckInProcessor {
         }
         IncarnationInfo other =
                 new IncarnationInfo(checkIn.incarnation(), checkIn.attributes().address());
-        if (!instance.hasLeft() && instance.recordDuplicateId(other, context.wallMillis())) {
+        boolean isReload = context.usesRules(RulesVersion.V3)
+                && !other.address().isEmpty()
+                && other.address().equals(instance.attributes().address());
+        if (!isReload && !instance.hasLeft() && instance.recordDuplicateId(other, context.wallMillis())) {
             recordIncarnationChange(
                     pool, instance, ChangeKind.DUPLICATE_ID, other + " checks in beside " + instance.incarnationInfo());
         }

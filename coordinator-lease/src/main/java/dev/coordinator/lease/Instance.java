@@ -163,6 +163,18 @@ final class Instance {
         return isNew;
     }
 
+    /** Whether {@code run} is reported as a duplicate, and no address shows that it runs in another place. */
+    boolean mayBeReloadOf(IncarnationId run) {
+        return duplicateId
+                .filter(each -> each.other().incarnation().equals(run)
+                        && each.other().address().equals(each.owner().address()))
+                .isPresent();
+    }
+
+    void clearDuplicateId() {
+        duplicateId = Optional.empty();
+    }
+
     private ClusterTime lostAt() {
         long ttl = pool.settings().leaseTtlMillis();
         return new ClusterTime(lastCheckInMillis)

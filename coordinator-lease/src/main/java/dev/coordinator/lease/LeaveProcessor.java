@@ -31,7 +31,8 @@ final class LeaveProcessor {
         Instance instance = remembered.get();
         if (!leave.incarnation().equals(instance.incarnation())) {
             Optional<LeaseEpoch> held = pool.epochHeldBy(leave.instance(), leave.incarnation());
-            if (held.isPresent() && !leave.incarnation().isBare() && context.usesRules(RulesVersion.V3)) {
+            boolean endsSomething = held.isPresent() || instance.mayBeReloadOf(leave.incarnation());
+            if (endsSomething && !leave.incarnation().isBare() && context.usesRules(RulesVersion.V3)) {
                 return leaveAsPredecessor(instance, leave, held);
             }
             RejectionReason why = leave.incarnation().isBare()
@@ -52,14 +53,20 @@ final class LeaveProcessor {
         return endIncarnation(pool, instance, leave.seq());
     }
 
-    /** A replaced incarnation still holds the lease, as in a reload. It has stopped, because it leaves. */
+    /** A replaced incarnation leaves, as in a reload. That ends its lease, and the report of a duplicate id. */
     private CommandResult leaveAsPredecessor(Instance instance, Command.Leave leave, Optional<LeaseEpoch> held) {
         if (instance.incarnationHistory().isLate(leave.incarnation(), leave.seq())) {
             return CommandResult.Rejected.of(
                     RejectionReason.STALE_SEQUENCE, "seq", "above the last one applied", Long.toString(leave.seq()));
         }
-        new LeaseTransitions(context, instance.pool()).endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.LEFT));
-        pools.reschedule(context, instance.pool());
+        if (instance.mayBeReloadOf(leave.incarnation())) {
+            instance.clearDuplicateId();
+        }
+        if (held.isPresent()) {
+            new LeaseTransitions(context, instance.pool())
+                    .endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.LEFT));
+            pools.reschedule(context, instance.pool());
+        }
         return new CommandResult.Left(held);
     }
 

@@ -18,7 +18,7 @@ public enum RulesVersion {
     V2(2),
     /**
      * Pools have checkpoints. An application can state its lease. A replaced incarnation ends its own lease when it
-     * leaves or reports that it has stopped.
+     * leaves or reports that it has stopped. A reload is no duplicate id.
      */
     V3(3);
 

@@ -42,6 +42,28 @@ final class FirstRulesTest {
         assertThat(digests).hasSizeGreaterThan(100).isEqualTo(expected);
     }
 
+    /** {@code rules-2.sha256} has the results of the second release, commit 2d42e92b. Never write it again. */
+    @Test
+    void version2GivesTheSameStatesAsTheSecondRelease() throws IOException {
+        assertThat(digestsOfVersion2())
+                .hasSizeGreaterThan(100)
+                .isEqualTo(new String(resource("rules-2.sha256").readAllBytes(), StandardCharsets.US_ASCII)
+                        .lines()
+                        .toList());
+    }
+
+    static List<String> digestsOfVersion2() throws IOException {
+        LogEntry raise = new LogEntry(
+                new LeaseStateMachine.EntryTimestamp(ClusterTime.ZERO, 0),
+                List.of(new Command.RaiseRules(RulesVersion.V2)));
+        List<String> digests = new ArrayList<>();
+        for (List<byte[]> log : logs()) {
+            log.add(0, LogEntryCodec.encode(raise));
+            digests.add(digest(log));
+        }
+        return digests;
+    }
+
     private static List<List<byte[]>> logs() throws IOException {
         try (DataInputStream in = new DataInputStream(new GZIPInputStream(resource("rules-1.log.gz")))) {
             List<List<byte[]>> logs = new ArrayList<>();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "delete",
         description = {
-            "Delete a pool with its instances, settings and history.",
+            "Delete a pool with its instances, settings, checkpoints and history.",
             "Stop the instances first, because the next check-in creates the pool again. If the pool has a primary,",
             "no lease is granted under this name until the primary's lease has ended.",
         },
@@ -63,7 +63,7 @@ public final class PoolDeleteCommand extends PoolOperation {
         lines.add("This deletes " + pool + " with "
                 + Formats.count(Integer.toUnsignedLong(current.getInstances()), "instance") + " ("
                 + current.getLive()
-                + " live), its settings and its history.");
+                + " live), its settings, its checkpoints and its history.");
         if (current.hasPrimary()) {
             lines.add(current.getPrimary().getInstanceId()
                     + " is the primary and is asked to stop. No lease is granted under this name for "

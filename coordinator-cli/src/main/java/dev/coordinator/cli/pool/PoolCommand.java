@@ -17,6 +17,7 @@ import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.TimingSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,7 @@ public final class PoolCommand extends CliCommand {
                     .add("", Formats.timestamp(change.getTime(), zone))
                     .add("Ranking", PoolText.ranking(change));
         }
+        list.add("Timing", timing(pool.getTimingSource()));
         PoolText.addSettings(list, pool.getSettings());
         return list;
     }
@@ -121,6 +123,17 @@ public final class PoolCommand extends CliCommand {
                 .add("Next in line", nextInLine(pool), pool.getNextInLineCount() == 0 ? Style.WARNING : Style.PLAIN)
                 .add("Instances", instances(pool));
         return list;
+    }
+
+    /** Origin of the interval, the TTL and the margin; empty if the node is too old to report it. */
+    private static String timing(TimingSource source) {
+        return switch (source) {
+            case TIMING_SOURCE_DEFAULT -> "the defaults";
+            case TIMING_SOURCE_OPERATOR -> "set by an operator";
+            case TIMING_SOURCE_APPLICATION -> "stated by the application; coordctl pool set overrides it";
+            case TIMING_SOURCE_NODE -> "the default of this development node";
+            case TIMING_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
     }
 
     private static void addPrimary(KeyValueList list, Primary primary, ZoneId zone) {

@@ -80,6 +80,12 @@ final class BrokenModel {
                 ModelCheck.without("ReplaceDesignated", "stable-leader", "S7").with("MaxDelay", "0"),
                 ModelCheck.without("ReplaceDesignated", "stable-handover", "S7"),
                 ModelCheck.without("ReplaceDesignated", "stable-operator", "S7"),
+                ModelCheck.without("LateStopEndsNothing", "reload", "S1").with("MaxFlight", "2"),
+                ModelCheck.without("LateStopEndsNothing", "reload", "S5").with("MaxFlight", "2"),
+                ModelCheck.without("OnlyHolderWrites", "handover", "S9")
+                        .with("MaxFlight", "2")
+                        .with("Features", "{\"release\", \"checkpoints\"}"),
+                ModelCheck.without("SentUntilReported", "reload", "S9"),
                 ModelCheck.without("NoUnsafeNow", "handover", "S1"),
                 ModelCheck.without("NoUnsafeNow", "handover", "S5"));
     }
@@ -102,6 +108,7 @@ final class BrokenModel {
                 ModelCheck.witness("NoStaleCheckIn", "leader"),
                 ModelCheck.witness("NoSupersededGrant", "restart"),
                 ModelCheck.witness("NoRivalRun", "restart"),
+                ModelCheck.witness("NoReload", "reload"),
                 ModelCheck.witness("NoDeletedLease", "operator"),
                 ModelCheck.witness("NoWaitForDeadDesignated", "stable").with("MaxDelay", "0"));
     }

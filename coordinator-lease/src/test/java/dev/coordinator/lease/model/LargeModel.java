@@ -41,6 +41,7 @@ final class LargeModel {
                 ModelCheck.allGuarantees("handover").with("MaxFlight", "2"),
                 ModelCheck.allGuarantees("restart").with("MaxFlight", "2").with("MaxDelay", "2"),
                 ModelCheck.allGuarantees("operator").with("MaxFlight", "2"),
+                ModelCheck.allGuarantees("reload").with("MaxFlight", "2"),
                 ModelCheck.allGuarantees("stable").with("MaxDelay", "2").with("Restartable", "{a}"),
                 ModelCheck.allGuarantees("stable-leader").with("MaxDelay", "2"),
                 ModelCheck.allGuarantees("stable-handover").with("Ttls", "{3}").with("MaxDelay", "1"),

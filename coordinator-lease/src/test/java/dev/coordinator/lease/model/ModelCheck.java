@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 record ModelCheck(String config, Map<String, String> bounds, Optional<String> broken, Optional<String> property) {
 
-    private static final Set<String> INVARIANTS = Set.of("S1", "S7", "NoWaitForDeadDesignated");
+    private static final Set<String> INVARIANTS = Set.of("S1", "S7", "S9", "NoWaitForDeadDesignated");
 
     ModelCheck {
         bounds = Collections.unmodifiableMap(new TreeMap<>(bounds));

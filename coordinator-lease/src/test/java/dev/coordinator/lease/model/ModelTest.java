@@ -47,7 +47,8 @@ final class ModelTest {
                         "stable-leader",
                         "stable-handover",
                         "stable-operator",
-                        "stable-restart")
+                        "stable-restart",
+                        "reload")
                 .map(ModelCheck::allGuarantees);
     }
 

@@ -6,6 +6,7 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ChangeListener;
 import dev.coordinator.server.replication.CommandSubmitter;
@@ -31,6 +32,7 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
     private final LeaseStateMachine own = new LeaseStateMachine();
     private final List<ChangeListener> listeners = new ArrayList<>();
     private final List<PendingCommand> waiting = new ArrayList<>();
+    private final List<Command> logged = new ArrayList<>();
     private Optional<CommandFailure> commandFailure = Optional.empty();
     private Optional<NodeId> leader = Optional.of(new NodeId("n1"));
     private LogStatus.RaftRole role = LogStatus.RaftRole.LEADER;
@@ -90,6 +92,17 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
         return lastRead.orElseThrow();
     }
 
+    /** Activates the newest rules, as the end of an upgrade does. */
+    synchronized void finalizeUpgrade() {
+        Command raise = new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber()));
+        apply(List.of(new PendingCommand(raise, CommandCallback.IGNORED)));
+    }
+
+    /** Every command that has reached the log. */
+    synchronized List<Command> commands() {
+        return List.copyOf(logged);
+    }
+
     synchronized LogStatus status() {
         return new LogStatus(role, 7, leader, index, index, index);
     }
@@ -114,6 +127,7 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
         EntryTimestamp entryTimestamp = new EntryTimestamp(new ClusterTime(nowMillis), 1_700_000_000_123L + nowMillis);
         List<Command> commands = group.stream().map(PendingCommand::command).toList();
         List<CommandResult> commandResults = machine.apply(entryTimestamp, commands, changes::add);
+        logged.addAll(commands);
         index++;
         if (!isBehind) {
             own.apply(entryTimestamp, commands, known -> {});

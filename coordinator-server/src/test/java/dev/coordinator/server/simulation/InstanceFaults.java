@@ -89,6 +89,10 @@ final class InstanceFaults {
         if (simulatedMember.kind() == SimulatedMember.Kind.LIBRARY && alive.size() == 1) {
             simulationContext.coverageReport().count(CoverageItem.SHARED_IDS);
             simulatedInstances.startClient(simulatedMember);
+            if (alive.get(0) instanceof LibraryClient old && seededRandom.percent(60)) {
+                // A reload: the old process is told to end, before or after it learns that it was replaced.
+                old.inMillis(seededRandom.between(0, simulationContext.runPlan().intervalMillis()), old::leave);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import dev.coordinator.client.SimulatedMembership;
 import dev.coordinator.client.SimulatedMembership.FailureKind;
 import dev.coordinator.client.SimulatedMembership.HeldLease;
 import dev.coordinator.client.SimulatedMembership.Request;
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult;
@@ -18,6 +19,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -38,6 +40,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private boolean electable = true;
     private final HoldingNothingIsBinding holdingNothingIsBinding;
     private Optional<HeldLease> lease = Optional.empty();
+    private long lastEpoch;
+    private Optional<CheckpointWrite> unanswered = Optional.empty();
 
     /** @param file its state file, which names the runs that this one replaces, if it has one */
     LibraryClient(ClientEnvironment environment, SimulatedMember simulatedMember, Optional<StateFile> file) {
@@ -106,6 +110,9 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                 predecessors = List.of();
             }
             context().runNarrative().add(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
+            if (checkInResult.extras().write().isPresent()) {
+                unanswered = Optional.empty();
+            }
             Optional<HeldLease> before = lease;
             input(() -> membership.handleResponse(seq, ResponseMessages.of(checkInResult, random())));
             holdingNothingIsBinding.processed(seq, before, lease);
@@ -188,6 +195,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     public void leaseChanged(Optional<HeldLease> newLease) {
         lease = newLease;
         if (newLease.isPresent()) {
+            lastEpoch = newLease.get().epoch();
             long until = clock().trueNanos(newLease.get().endNanos());
             context().localLeases().hold(this, newLease.get().epoch(), until);
         } else {
@@ -207,7 +215,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         ReportedEpoch reportedEpoch = request.holdingEpoch().isPresent()
                 ? ReportedEpoch.of(request.holdingEpoch().getAsLong())
                 : ReportedEpoch.UNSPECIFIED;
-        if (request.renewal() && predecessors.isEmpty()) {
+        maybeWrite(request);
+        if (request.renewal() && predecessors.isEmpty() && unanswered.isEmpty()) {
             submit(
                     request.seq(),
                     new Command.Renewal(new RenewalHandle(request.handle()), request.seq(), reportedEpoch));
@@ -219,16 +228,26 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         submit(
                 request.seq(),
                 new Command.CheckIn(
-                        pool,
-                        id,
-                        run,
-                        predecessors,
-                        request.nonce(),
-                        request.seq(),
-                        instanceAttributes,
-                        reportedEpoch,
-                        request.release(),
-                        true));
+                                pool,
+                                id,
+                                run,
+                                predecessors,
+                                request.nonce(),
+                                request.seq(),
+                                instanceAttributes,
+                                reportedEpoch,
+                                request.release(),
+                                true)
+                        .withWrite(unanswered));
+    }
+
+    /** Writes as primary and with a release, and sometimes too late. A write is repeated until it has a result. */
+    private void maybeWrite(Request request) {
+        int percent = request.release() ? 70 : lease.isPresent() ? 20 : 2;
+        if (lastEpoch != 0 && unanswered.isEmpty() && random().percent(percent)) {
+            String value = random().percent(20) ? "" : lastEpoch + "/" + request.seq();
+            unanswered = Optional.of(new CheckpointWrite(lastEpoch, Map.of("k" + random().below(2), value)));
+        }
     }
 
     @Override

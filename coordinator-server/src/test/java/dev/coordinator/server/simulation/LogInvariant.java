@@ -53,6 +53,8 @@ interface LogInvariant extends Rule {
                 new ScheduledSwitchoversRunOnce(),
                 new HandoversEnd(),
                 new ForecastsComeTrue(coverageReport),
+                new PrimariesSeeConfirmedWrites(begins, coverageReport),
+                new ReloadsHandOver(coverageReport),
                 new InstancesAreConserved(),
                 new NoDeadlineIsMissed());
     }

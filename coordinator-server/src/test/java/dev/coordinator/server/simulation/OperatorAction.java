@@ -10,8 +10,11 @@ import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Action of a simulated operator. To add one, add a line to {@link #ALL}; several lines make it more frequent. */
 @FunctionalInterface
@@ -49,6 +52,7 @@ interface OperatorAction {
                     seededRandom.percent(30) ? new Operation.Unschedule() : new Operation.Resume()),
             OperatorAction::eviction,
             OperatorAction::eviction,
+            OperatorAction::checkpoints,
             operation((simulationContext, seededRandom) ->
                     seededRandom.percent(30) ? new Operation.Delete() : new Operation.Resume()));
 
@@ -69,6 +73,11 @@ interface OperatorAction {
             SimulationContext simulationContext, SeededRandom seededRandom, PoolName pool) {
         List<SettingsOverrides> choices = simulationContext.runPlan().choices();
         return new Command.SetPoolSettings(pool, choices.get(seededRandom.below(choices.size())), REQUESTER);
+    }
+
+    private static Command checkpoints(SimulationContext simulationContext, SeededRandom seededRandom, PoolName pool) {
+        SortedMap<String, String> values = new TreeMap<>(Map.of("k0", seededRandom.percent(50) ? "" : "by hand"));
+        return new Command.UpdateCheckpoints(pool, values, seededRandom.percent(30), REQUESTER);
     }
 
     private static Command eviction(SimulationContext simulationContext, SeededRandom seededRandom, PoolName pool) {

@@ -48,7 +48,10 @@ final class YieldingInstancesRankLast implements LogInvariant {
             if (pool == null) {
                 continue;
             }
-            if (change.kind() == ChangeKind.VACATED && change.epoch() != 0 && isYielded(change.cause())) {
+            if (change.kind() == ChangeKind.VACATED
+                    && change.epoch() != 0
+                    && isYielded(change.cause())
+                    && !ReloadsHandOver.isFromReplacedHolder(appliedCommand)) {
                 yieldsUntil.put(
                         new Member(pool.name(), change.from().orElseThrow()), inAnInterval(appliedCommand, pool));
             } else if (change.kind() == ChangeKind.VACATED && change.epoch() != 0) {

@@ -97,7 +97,7 @@ class EveryCommandIT {
         expect(0, "coordctl \\S+", "version");
         expect(0, "switchover", "help");
         expect(0, "--unsafe-now", "failover", "--help");
-        for (String group : List.of("backup", "bench", "cluster", "debug")) {
+        for (String group : List.of("backup", "bench", "checkpoint", "cluster", "debug")) {
             expect(2, group, group);
         }
     }
@@ -162,6 +162,9 @@ class EveryCommandIT {
     }
 
     private void pausesAndCordons() throws Exception {
+        expect(0, "cursor", "checkpoint", "set", POOL, "cursor=" + "1234567890".repeat(20), "--yes");
+        expect(0, "cursor +200 +1234", "checkpoint", "show", POOL);
+        expect(0, "cursor", "checkpoint", "clear", POOL, "--yes");
         expect(0, "10m", "pause", POOL, "--for", "10m", "--comment", "network");
         expect(0, "network", "pool", POOL);
         expect(0, POOL, "resume", POOL);

@@ -40,16 +40,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the first release stored and said: the present release must read it and say the same. */
+/** What the first and the second release stored and said: the present release must read it and say the same. */
 final class FirstFormatIT {
 
-    private static final String FIXTURES = "/formats/1/";
+    private static final String FIXTURES = "/formats/";
 
     /** By their epochs. While the first release ran, nothing listened at the address of its webhook. */
     private static final Set<Integer> UNDELIVERED_GRANTS =
@@ -63,9 +62,8 @@ final class FirstFormatIT {
     private final List<Integer> ports = FreePorts.draw(3);
     private final HttpClient client = HttpClient.newHttpClient();
 
-    @BeforeEach
-    void unpack() throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(fixture("files.zip"))) {
+    private void unpack(int release) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(fixture(release + "/files.zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName());
                 if (entry.isDirectory()) {
@@ -78,21 +76,26 @@ final class FirstFormatIT {
         }
     }
 
-    @Test
-    void aNodeContinuesFromTheDataFolder() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aNodeContinuesFromTheDataFolder(int release) throws Exception {
+        unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
             Path configuration = configuration("first-format", "data", pager.url());
             try (CoordinatorNode node = start(configuration)) {
                 assertThat(node.httpPort()).hasValue(ports.get(2));
-                assertResponses("started.json");
+                assertResponses(release + "/started.json");
                 await().atMost(PATIENCE).until(() -> grants(pager).equals(UNDELIVERED_GRANTS));
-                assertThat(get("/metrics").body().lines()).containsAll(lines("metrics.txt"));
+                assertThat(get("/metrics").body().lines()).containsAll(lines(release + "/metrics.txt"));
+                assertThat(writeAfterFinalizing()).doesNotContain("\"mayBeOld\":true");
             }
         }
     }
 
-    @Test
-    void aBackupIsRestored() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aBackupIsRestored(int release) throws Exception {
+        unpack(release);
         String backup = folder.resolve("state.backup").toString();
         String clusterId = run("new-cluster-id", "--restore", backup).strip();
         Path configuration = configuration(clusterId, "restored", URI.create("http://127.0.0.1:1/"));
@@ -100,13 +103,17 @@ final class FirstFormatIT {
 
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            assertResponses("restored.json");
+            assertResponses(release + "/restored.json");
+            post("/v1/pools/held:failOver", "{'to': 'b', 'unsafeNow': true}");
+            assertThat(writeAfterFinalizing()).contains("\"mayBeOld\":true");
         }
     }
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
-    @Test
-    void everyFieldKeepsItsNumberNameAndType() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
+        unpack(release);
         try (InputStream present =
                 Objects.requireNonNull(FirstFormatIT.class.getResourceAsStream("/dev/coordinator/protos.binpb"))) {
             Set<String> first = fields(FileDescriptorSet.parseFrom(Files.readAllBytes(folder.resolve("protos.binpb"))));
@@ -119,7 +126,7 @@ final class FirstFormatIT {
     @ParameterizedTest
     @ValueSource(strings = {"tls.yaml", "unix.yaml"})
     void everyConfigurationKeyIsAccepted(String name) throws Exception {
-        Path file = Files.writeString(folder.resolve(name), text(name));
+        Path file = Files.writeString(folder.resolve(name), text("1/" + name));
 
         assertThat(ConfigurationLoader.load(file, Map.of(), List.of()).cluster().id())
                 .isEqualTo("first");
@@ -130,7 +137,8 @@ final class FirstFormatIT {
     void everyLogEventKeepsItsName() throws IOException {
         String page = Files.readString(Path.of("..", "docs", "reference", "log-events.md"));
 
-        assertThat(lines("log-events.txt")).allSatisfy(event -> assertThat(page).contains("\n| `" + event + "` |"));
+        assertThat(lines("1/log-events.txt"))
+                .allSatisfy(event -> assertThat(page).contains("\n| `" + event + "` |"));
     }
 
     /** The addresses in the data directory are not free on every machine, so the node listens at others. */
@@ -183,6 +191,40 @@ final class FirstFormatIT {
                         .timeout(PATIENCE)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    /**
+     * The primary of pool {@code held} writes a checkpoint, which needs the upgrade to be finalized.
+     *
+     * @return the checkpoints of the pool just before the write
+     */
+    private String writeAfterFinalizing() throws Exception {
+        String checkIn = "/v1/pools/held/instances/b:checkIn";
+        JsonObject primary = JsonParser.parseString(post(checkIn, "{'incarnation': 7, 'seq': 5000}"))
+                .getAsJsonObject();
+        String write = "{'incarnation': 7, 'seq': %d, 'checkpointWrite': {'epoch': %s, 'values': {'cursor': '1'}}}";
+        assertThat(post(checkIn, write.formatted(5001, primary.get("epoch"))))
+                .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED");
+        post("/v1/cluster:finalizeUpgrade", "{}");
+        String before =
+                JsonParser.parseString(get("/v1/pools/held/checkpoints").body()).toString();
+        assertThat(post(checkIn, write.formatted(5002, primary.get("epoch"))))
+                .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_CONFIRMED");
+        assertThat(get("/v1/pools/held/checkpoints").body()).contains("cursor");
+        return before;
+    }
+
+    /** Sends JSON that is written with single quotes; returns the body of the successful response. */
+    private String post(String path, String json) throws IOException, InterruptedException {
+        HttpResponse<String> response = client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + path))
+                        .timeout(PATIENCE)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 
     /** Accepts new fields. */

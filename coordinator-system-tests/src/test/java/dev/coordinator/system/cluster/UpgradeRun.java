@@ -12,6 +12,11 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointOutcome;
+import dev.coordinator.v1.CheckpointWrite;
+import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
+import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
@@ -22,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrade of a cluster from an earlier release, back, and forward again, one node after the other and under load: no
- * primary loses its lease. {@code .ci/upgrade} builds the earlier release and runs this test.
+ * primary loses its lease, and checkpoints work once the upgrade is finalized. {@code .ci/upgrade} builds the earlier release and runs this test.
  */
 final class UpgradeRun {
 
@@ -75,6 +81,10 @@ final class UpgradeRun {
                 long before = answered.get();
                 for (int node = 0; node < 3; node++) {
                     change(node, release);
+                    if (release.equals(ServerProcess.THIS_RELEASE)) {
+                        // The leader and the other followers may be of either release.
+                        assertThat(write(node)).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED);
+                    }
                 }
                 System.out.printf("UPGRADE to %s: %d check-ins%n", release, answered.get() - before);
                 assertThat(lost).isEmpty();
@@ -82,6 +92,15 @@ final class UpgradeRun {
                 assertThat(primaries).extracting(Membership::fencingToken).isEqualTo(epochs);
                 assertThat(answered.get()).isGreaterThan(before);
             }
+            await().atMost(PATIENCE)
+                    .ignoreException(StatusRuntimeException.class)
+                    .untilAsserted(() -> ClusterUpgradeServiceGrpc.newBlockingStub(nodes.channel(nodes.awaitLeader()))
+                            .withDeadlineAfter(10, TimeUnit.SECONDS)
+                            .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
+            for (int node = 0; node < 3; node++) {
+                assertThat(write(node)).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
+            }
+            assertThat(lost).isEmpty();
             ended = true;
             load.join();
         }
@@ -96,6 +115,30 @@ final class UpgradeRun {
                                 .statusCode()
                         == 200);
         nodes.awaitLeader();
+    }
+
+    /** Writes a checkpoint and states a lease through this node, as the primary of a pool of its own. */
+    private CheckpointOutcome write(int node) {
+        CheckInRequest.Builder request =
+                CheckInRequest.newBuilder().setPool("writer").setInstanceId("a").setLeaseTtlMs(600_000);
+        CheckInResponse response = await().atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(
+                        () -> {
+                            LeaseServiceGrpc.LeaseServiceBlockingStub leases = LeaseServiceGrpc.newBlockingStub(
+                                            nodes.channel(node))
+                                    .withDeadlineAfter(10, TimeUnit.SECONDS);
+                            long epoch = leases.checkIn(
+                                            request.clearCheckpointWrite().build())
+                                    .getEpoch();
+                            return leases.checkIn(request.setCheckpointWrite(CheckpointWrite.newBuilder()
+                                            .setEpoch(epoch)
+                                            .putValues("node", "n" + node))
+                                    .build());
+                        },
+                        Objects::nonNull);
+        assertThat(response.getEpoch()).isPositive();
+        return response.getCheckpointWrite().getOutcome();
     }
 
     /** One primary and one standby in each pool; returns the primaries. */

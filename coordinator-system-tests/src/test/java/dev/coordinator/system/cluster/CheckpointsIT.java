@@ -1,0 +1,163 @@
+package dev.coordinator.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.system.harness.Backups;
+import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CheckpointOutcome;
+import dev.coordinator.v1.CheckpointServiceGrpc;
+import dev.coordinator.v1.CheckpointWrite;
+import dev.coordinator.v1.Checkpoints;
+import dev.coordinator.v1.GetCheckpointsRequest;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import io.grpc.StatusRuntimeException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checkpoints on three real nodes: through followers, a snapshot, a restart, and a backup with its restore. */
+final class CheckpointsIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String POOL = "orders";
+
+    @TempDir
+    Path folder;
+
+    private final List<ThreeNodes> clusters = new ArrayList<>();
+    private long seq;
+
+    @AfterEach
+    void stop() throws Exception {
+        for (ThreeNodes cluster : clusters) {
+            cluster.stop();
+        }
+    }
+
+    @Test
+    void theNextPrimaryReceivesEveryConfirmedWrite() throws Exception {
+        ThreeNodes nodes =
+                ThreeNodes.with(Files.createDirectory(folder.resolve("old")), "raft: {snapshot_interval: 10s}\n");
+        clusters.add(nodes);
+        int follower = (nodes.awaitLeader() + 1) % 3;
+        long epoch =
+                checkIn(nodes, follower, request("a").setLeaseTtlMs(3_600_000)).getEpoch();
+        write(nodes, follower, request("a"), epoch, "in-snapshot");
+        awaitSnapshots(write(nodes, follower, request("a"), epoch, "too").getLogIndex());
+        write(nodes, follower, request("a").setRelease(true), epoch, "in-log");
+        Map<String, String> all = Map.of("in-snapshot", "1", "too", "1", "in-log", "1");
+
+        for (int node = 0; node < 3; node++) {
+            nodes.kill(node);
+        }
+        nodes.startMissing();
+        follower = (nodes.awaitLeader() + 1) % 3;
+
+        CheckInResponse granted =
+                checkIn(nodes, follower, request("a").setHoldingEpoch(0).setLeaseTtlMs(3_600_000));
+        assertThat(granted.getCheckpoints())
+                .isEqualTo(Checkpoints.newBuilder().putAllValues(all).build());
+        assertThat(granted.getLeaseValidMs()).isEqualTo(3_240_000);
+        assertThat(checkIn(nodes, follower, request("a").setHoldingEpoch(granted.getEpoch()))
+                        .hasCheckpoints())
+                .isFalse();
+        int measured = follower;
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(metrics(nodes, measured)).contains("coordinator_checkpoint_bytes 407.0"));
+        checkIn(
+                nodes,
+                follower,
+                request("a")
+                        .setCheckpointWrite(
+                                CheckpointWrite.newBuilder().setEpoch(epoch).putValues("late", "1")));
+        assertThat(metrics(nodes, follower))
+                .containsPattern("coordinator_checkpoint_writes_total.outcome=.not_holder.. [1-9]");
+
+        Path backup = folder.resolve("state.backup");
+        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> Backups.save(nodes.channel(0), backup));
+        nodes.stop();
+        ThreeNodes restored = ThreeNodes.restored(
+                Files.createDirectory(folder.resolve("new")), CommandRun.newClusterId(backup), backup);
+        clusters.add(restored);
+        assertThat(retried(() -> CheckpointServiceGrpc.newBlockingStub(restored.channel(0))
+                                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                                .getCheckpoints(GetCheckpointsRequest.newBuilder()
+                                        .setPool(POOL)
+                                        .build()))
+                        .getCheckpoints())
+                .isEqualTo(Checkpoints.newBuilder()
+                        .putAllValues(all)
+                        .setMayBeOld(true)
+                        .build());
+    }
+
+    private CheckInResponse write(ThreeNodes nodes, int node, CheckInRequest.Builder request, long epoch, String name) {
+        CheckInResponse response = checkIn(
+                nodes,
+                node,
+                request.setHoldingEpoch(epoch)
+                        .setLeaseTtlMs(3_600_000)
+                        .setCheckpointWrite(
+                                CheckpointWrite.newBuilder().setEpoch(epoch).putValues(name, "1")));
+        assertThat(response.getCheckpointWrite().getOutcome())
+                .isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
+        return response;
+    }
+
+    /** The folder of a snapshot is named after its last entry. */
+    private void awaitSnapshots(long index) {
+        for (int node = 0; node < 3; node++) {
+            Path snapshots = folder.resolve("old/n" + node + "/snapshot");
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+                try (Stream<Path> files = Files.list(snapshots)) {
+                    return files.map(file -> file.getFileName().toString())
+                            .filter(name -> name.startsWith("snapshot_"))
+                            .anyMatch(name -> Long.parseLong(name.substring("snapshot_".length())) >= index);
+                }
+            });
+        }
+    }
+
+    private static String metrics(ThreeNodes nodes, int node) throws Exception {
+        URI page = URI.create("http://" + nodes.http(node) + "/metrics");
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(page).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static CheckInRequest.Builder request(String instance) {
+        return CheckInRequest.newBuilder().setPool(POOL).setInstanceId(instance).setIncarnation(7);
+    }
+
+    private CheckInResponse checkIn(ThreeNodes nodes, int node, CheckInRequest.Builder request) {
+        return retried(() -> LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
+                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .checkIn(request.setSeq(++seq).build()));
+    }
+
+    private static <T> T retried(Callable<T> call) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .ignoreException(StatusRuntimeException.class)
+                .until(call, Objects::nonNull);
+    }
+}
