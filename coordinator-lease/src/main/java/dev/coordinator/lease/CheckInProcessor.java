@@ -225,9 +225,7 @@ final class CheckInProcessor {
         instance.setSeq(seq);
         instance.recordCheckIn(context.now());
         boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance)
-                || (full.isPresent()
-                        && StatedLeaseRules.adoptDefault(
-                                context, instance, full.get().defaultTtlMillis()));
+                || StatedLeaseRules.adoptDefault(context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0);
         if (hasNewSettings) {
             new LeaseTransitions(context, pool).revalidate();
         }

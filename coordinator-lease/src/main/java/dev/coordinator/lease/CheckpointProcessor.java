@@ -96,7 +96,8 @@ final class CheckpointProcessor {
         if (rejection.isPresent()) {
             return rejection.get().toRejection();
         }
-        store(pool, after, 0, endOfAnnouncement(pool), before.receipts());
+        // Without receipts: a write that this has replaced must not be confirmed again.
+store(pool, after, 0, endOfAnnouncement(pool), List.of());
         recordChange(pool, update, before.values());
         CommandResult updated = new CommandResult.CheckpointsUpdated(view(pool));
         pools.reschedule(context, pool);

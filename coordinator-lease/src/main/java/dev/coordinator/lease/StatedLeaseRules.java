@@ -38,7 +38,7 @@ final class StatedLeaseRules {
     }
 
     /**
-     * Returns to the default, if no instance states a lease.
+     * Returns to the default, if no instance states a lease. Allocates nothing unless it does.
      *
      * @param defaultMillis default of the node that received the check-in; 0: it has none of its own
      * @return whether the settings have changed
@@ -51,7 +51,7 @@ final class StatedLeaseRules {
             return false;
         }
         if (!mayChange(context, pool)
-                || pool.instances().stream().anyMatch(each -> each.attributes().leaseTtlMillis() != 0)
+                || instance.attributes().leaseTtlMillis() != 0 || isAnyStated(pool)
                 || !isValid(pool, defaultMillis)) {
             return false;
         }
@@ -98,6 +98,16 @@ final class StatedLeaseRules {
             Instance each = instances.get(i);
             if (each.isLive()
                     && each.attributes().leaseTtlMillis() == pool.statedLease().ttlMillis()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isAnyStated(Pool pool) {
+        List<Instance> instances = pool.instances();
+        for (int i = 0; i < instances.size(); i++) {
+            if (instances.get(i).attributes().leaseTtlMillis() != 0) {
                 return true;
             }
         }

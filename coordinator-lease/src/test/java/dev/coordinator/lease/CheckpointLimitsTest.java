@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,28 @@ final class CheckpointLimitsTest {
         scenario.does(scenario.b.checkIn().withLeaseTtl(20_000, 10_000));
         scenario.does(scenario.a.checkIn().withLeaseTtl(0, 10_000)).isPrimary(1, 18_000);
         assertThat(scenario.view().timingSource()).isEqualTo(PoolView.TimingSource.APPLICATION);
+    }
+
+    @Test
+    void aRenewalEndsAStatedLeaseWhenItsInstanceIsForgotten() {
+        PoolScenario scenario = new PoolScenario();
+        scenario.does(scenario.a.checkIn().withLeaseTtl(2_000, 0));
+        scenario.at(PoolScenario.RETENTION - 1).b.checksIn().isPrimary(2, 1_800);
+
+        scenario.at(PoolScenario.RETENTION).b.renews().isPrimary(2);
+    }
+
+    @Test
+    void aWriteThatAnOperatorHasReplacedIsNotConfirmedAgain() {
+        PoolScenario scenario = new PoolScenario();
+        scenario.a.checksIn();
+        write(scenario, Map.of("k", "x"));
+        scenario.does(new Command.UpdateCheckpoints(PoolScenario.POOL, new TreeMap<>(Map.of("k", "y")), false, PoolScenario.OPERATOR));
+        scenario.a.releasing().checksIn();
+
+        Command late = scenario.a.holding(1).checkIn().withWrite(Optional.of(new CheckpointWrite(1, Map.of("k", "x"))));
+
+        assertThat(scenario.does(late).answer().extras().write().orElseThrow().outcome()).isEqualTo(CheckpointResult.WriteOutcome.NOT_HOLDER);
     }
 
     private static CheckpointResult write(PoolScenario scenario, Map<String, String> values) {

@@ -226,7 +226,8 @@ final class CycleInstance {
 
     /** Until when the program may be working under the lease that this incarnation holds. */
     private long workingUntil() {
-        if (namedEpoch == 0 || latest.getEpoch() != namedEpoch) {
+        // A replaced run keeps its lease, although its responses name no epoch.
+if (namedEpoch == 0 || (latest.getEpoch() != namedEpoch && latest.getRole() != Role.ROLE_SUPERSEDED)) {
             return 0;
         }
         return Math.min(stoppedAt, namedTtlMillis == 0 ? NEVER : namedAt + Math.max(namedTtlMillis, namedValidMillis));

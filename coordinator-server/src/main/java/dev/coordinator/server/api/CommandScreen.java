@@ -46,7 +46,8 @@ final class CommandScreen {
 
     void submit(Caller caller, Command command, boolean urgent, CommandCallback callback) {
         if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
-            readVersion(checkIn.write().isPresent(), callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
+            boolean isExact = checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
+readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
         } else if (command instanceof Command.UpdateCheckpoints update) {
             readVersion(
                     true,
@@ -70,21 +71,21 @@ final class CommandScreen {
      * Updates {@link #isFinalized}, then runs {@code next}.
      *
      * @param isExact whether a node that lags must catch up first, so that it rejects nothing wrongly. An overloaded
-     *     node doesn't: reads are rejected long before the check-ins of primaries
+     *     node trusts the version that it has applied, if any: reads are rejected long before the check-ins of primaries
      */
     private void readVersion(boolean isExact, CommandCallback callback, Runnable next) {
         if (isFinalized) {
             next.run();
             return;
         }
-        state.readStale(LeaseStateMachine::rules, new VersionCallback(known -> {
+        state.readStale(LeaseStateMachine::rules, new VersionCallback(ownFailure -> {
             if (isFinalized || !isExact) {
                 next.run();
                 return;
             }
             state.readLinearizable(
                     LeaseStateMachine::rules,
-                    new VersionCallback(failure -> failure.filter(why -> why != CommandFailure.OVERLOADED)
+                    new VersionCallback(failure -> failure.filter(why -> why != CommandFailure.OVERLOADED || ownFailure.isPresent())
                             .ifPresentOrElse(callback::failed, next)));
         }));
     }

@@ -37,8 +37,8 @@ public final class DevCommand implements Callable<Integer> {
 
     private static final String CLUSTER = "dev";
 
-    /** The shortest lease that the manual recommends for a cluster. */
-    private static final long SHORT_LEASE_MILLIS = 10_000;
+    /** The shortest lease that is safe for every kind of client: programs for the API of Cycle assume it. */
+    private static final long SHORT_LEASE_MILLIS = 15_000;
 
     @CommandLine.Option(
             names = "--data",
@@ -65,7 +65,7 @@ public final class DevCommand implements Callable<Integer> {
             names = "--lease-ttl",
             paramLabel = "DURATION",
             description = "Lease of pools for which neither an operator nor the application has set one: 1s to 3h."
-                    + " Default: 10s, and the usual 120s for clients without an incarnation, such as curl.")
+                    + " Default: 15s, and the usual 120s for clients without an incarnation, such as curl.")
     private @Nullable String leaseTtl;
 
     @CommandLine.Spec

@@ -107,6 +107,15 @@ final class CheckpointsTest {
     }
 
     @Test
+    void aNodeThatLagsKeepsAStatedLease() {
+        send(request("a"));
+        node.log.fallBehind();
+        node.log.finalizeUpgrade();
+
+        assertThat(send(request("a").setLeaseTtlMs(20_000)).getLeaseValidMs()).isEqualTo(18_000);
+    }
+
+    @Test
     void aNodeThatLagsAcceptsAWriteAfterTheUpgradeIsFinalized() {
         send(request("a"));
         node.log.fallBehind();

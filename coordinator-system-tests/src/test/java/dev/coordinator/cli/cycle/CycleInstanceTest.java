@@ -189,6 +189,21 @@ final class CycleInstanceTest {
     }
 
     @Test
+    void replacedAgentKeepsTheLeaseWhileItsProgramMayWork() {
+        pace = 2_000;
+        start();
+        a.losesResponses = true;
+        Program twin = new Program("a");
+        twin.start(0);
+        run(2 * pace);
+
+        a.electable = false;
+
+        runWhile(TTL / 2, a::isWorking);
+        runUntil(TTL, () -> twin.isWorking() || b.isWorking() || c.isWorking());
+    }
+
+    @Test
     void replacedAgentThatMayNotReadReturnsWhenThePoolHasNoPrimary() {
         cluster.mayRead = false;
         start();

@@ -50,10 +50,6 @@ final class FirstFormatIT {
 
     private static final String FIXTURES = "/formats/";
 
-    /** By their epochs. While the first release ran, nothing listened at the address of its webhook. */
-    private static final Set<Integer> UNDELIVERED_GRANTS =
-            IntStream.rangeClosed(1, 13).boxed().collect(Collectors.toSet());
-
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
@@ -85,7 +81,7 @@ final class FirstFormatIT {
             try (CoordinatorNode node = start(configuration)) {
                 assertThat(node.httpPort()).hasValue(ports.get(2));
                 assertResponses(release + "/started.json");
-                await().atMost(PATIENCE).until(() -> grants(pager).equals(UNDELIVERED_GRANTS));
+                await().atMost(PATIENCE).until(() -> grants(pager).equals(undeliveredGrants(release)));
                 assertThat(get("/metrics").body().lines()).containsAll(lines(release + "/metrics.txt"));
                 assertThat(writeAfterFinalizing()).doesNotContain("\"mayBeOld\":true");
             }
@@ -246,6 +242,14 @@ final class FirstFormatIT {
         } else if (!expected.equals(actual)) {
             differences.add(place + " was " + expected + ", is " + actual);
         }
+    }
+
+    /**
+     * By their epochs. While the release ran, nothing listened at the address of its webhook. The second release made
+     * three grants before it registered the webhook.
+     */
+    private static Set<Integer> undeliveredGrants(int release) {
+        return IntStream.rangeClosed(release == 1 ? 1 : 4, 13).boxed().collect(Collectors.toSet());
     }
 
     /** Epochs of the grants that the receiver was notified of. */
