@@ -225,7 +225,8 @@ final class CheckInProcessor {
         instance.setSeq(seq);
         instance.recordCheckIn(context.now());
         boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance)
-                || StatedLeaseRules.adoptDefault(context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0);
+                || StatedLeaseRules.adoptDefault(
+                        context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0);
         if (hasNewSettings) {
             new LeaseTransitions(context, pool).revalidate();
         }

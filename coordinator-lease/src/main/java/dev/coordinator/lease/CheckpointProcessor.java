@@ -97,7 +97,7 @@ final class CheckpointProcessor {
             return rejection.get().toRejection();
         }
         // Without receipts: a write that this has replaced must not be confirmed again.
-store(pool, after, 0, endOfAnnouncement(pool), List.of());
+        store(pool, after, 0, endOfAnnouncement(pool), List.of());
         recordChange(pool, update, before.values());
         CommandResult updated = new CommandResult.CheckpointsUpdated(view(pool));
         pools.reschedule(context, pool);

@@ -51,7 +51,8 @@ final class StatedLeaseRules {
             return false;
         }
         if (!mayChange(context, pool)
-                || instance.attributes().leaseTtlMillis() != 0 || isAnyStated(pool)
+                || instance.attributes().leaseTtlMillis() != 0
+                || isAnyStated(pool)
                 || !isValid(pool, defaultMillis)) {
             return false;
         }

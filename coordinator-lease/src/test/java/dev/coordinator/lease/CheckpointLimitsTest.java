@@ -80,12 +80,14 @@ final class CheckpointLimitsTest {
         PoolScenario scenario = new PoolScenario();
         scenario.a.checksIn();
         write(scenario, Map.of("k", "x"));
-        scenario.does(new Command.UpdateCheckpoints(PoolScenario.POOL, new TreeMap<>(Map.of("k", "y")), false, PoolScenario.OPERATOR));
+        scenario.does(new Command.UpdateCheckpoints(
+                PoolScenario.POOL, new TreeMap<>(Map.of("k", "y")), false, PoolScenario.OPERATOR));
         scenario.a.releasing().checksIn();
 
         Command late = scenario.a.holding(1).checkIn().withWrite(Optional.of(new CheckpointWrite(1, Map.of("k", "x"))));
 
-        assertThat(scenario.does(late).answer().extras().write().orElseThrow().outcome()).isEqualTo(CheckpointResult.WriteOutcome.NOT_HOLDER);
+        assertThat(scenario.does(late).answer().extras().write().orElseThrow().outcome())
+                .isEqualTo(CheckpointResult.WriteOutcome.NOT_HOLDER);
     }
 
     private static CheckpointResult write(PoolScenario scenario, Map<String, String> values) {

@@ -227,7 +227,7 @@ final class CycleInstance {
     /** Until when the program may be working under the lease that this incarnation holds. */
     private long workingUntil() {
         // A replaced run keeps its lease, although its responses name no epoch.
-if (namedEpoch == 0 || (latest.getEpoch() != namedEpoch && latest.getRole() != Role.ROLE_SUPERSEDED)) {
+        if (namedEpoch == 0 || (latest.getEpoch() != namedEpoch && latest.getRole() != Role.ROLE_SUPERSEDED)) {
             return 0;
         }
         return Math.min(stoppedAt, namedTtlMillis == 0 ? NEVER : namedAt + Math.max(namedTtlMillis, namedValidMillis));

@@ -11,10 +11,8 @@ import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
-import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
-import dev.coordinator.v1.TimingSource;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -192,20 +190,17 @@ public final class RunCommand extends CliCommand {
         }
     }
 
-    /** Settings of the pool; empty if no node responds, the pool does not exist yet, or it has only the default of a development node, which must refuse no program. */
+    /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
     private Optional<StopTimeBudget.LeaseSettings> settings() {
         try (ClusterClient cluster = context.clusterClient()) {
-            Pool current = cluster.read(
+            PoolSettings settings = cluster.read(
                             PoolServiceGrpc.getGetPoolMethod(),
                             GetPoolRequest.newBuilder()
                                     .setPool(pool)
                                     .setConsistency(Consistency.CONSISTENCY_STALE)
                                     .build())
-                    .getPool();
-if (current.getTimingSource() == TimingSource.TIMING_SOURCE_NODE) {
-return Optional.empty();
-}
-PoolSettings settings = current.getSettings();
+                    .getPool()
+                    .getSettings();
             return Optional.of(new StopTimeBudget.LeaseSettings(
                     Duration.ofMillis(settings.getLeaseTtlMs()),
                     Duration.ofMillis(settings.getSafetyMarginMs()),

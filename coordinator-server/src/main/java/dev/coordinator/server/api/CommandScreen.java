@@ -46,8 +46,9 @@ final class CommandScreen {
 
     void submit(Caller caller, Command command, boolean urgent, CommandCallback callback) {
         if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
-            boolean isExact = checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
-readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
+            boolean isExact =
+                    checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
+            readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
         } else if (command instanceof Command.UpdateCheckpoints update) {
             readVersion(
                     true,
@@ -64,7 +65,7 @@ readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, call
     private boolean needsScreening(Command.CheckIn checkIn) {
         return checkIn.write().isPresent()
                 || checkIn.attributes().leaseTtlMillis() != 0
-                || defaultLease.millisFor(checkIn) != 0;
+                || defaultLease.millis() != 0;
     }
 
     /**
@@ -85,8 +86,9 @@ readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, call
             }
             state.readLinearizable(
                     LeaseStateMachine::rules,
-                    new VersionCallback(failure -> failure.filter(why -> why != CommandFailure.OVERLOADED || ownFailure.isPresent())
-                            .ifPresentOrElse(callback::failed, next)));
+                    new VersionCallback(
+                            failure -> failure.filter(why -> why != CommandFailure.OVERLOADED || ownFailure.isPresent())
+                                    .ifPresentOrElse(callback::failed, next)));
         }));
     }
 
@@ -119,7 +121,7 @@ readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, call
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
         Command screened = checkIn.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
-                .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millisFor(checkIn) : 0);
+                .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
         log.submit(caller.quotaKey(), screened, urgent, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {

@@ -1,18 +1,12 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.lease.Command;
-
 /**
- * Lease that a development node gives to pools whose instances state none, in milliseconds; 0: the usual default.
+ * Lease that a development node gives to pools whose instances state none.
  *
- * @param bareMillis for clients without incarnation, such as curl
+ * @param millis 0: the usual default
  */
-public record DefaultLease(long millis, long bareMillis) {
+public record DefaultLease(long millis) {
 
     /** For every node of a real cluster. */
-    public static final DefaultLease NONE = new DefaultLease(0, 0);
-
-    long millisFor(Command.CheckIn checkIn) {
-        return checkIn.incarnation().isBare() ? bareMillis : millis;
-    }
+    public static final DefaultLease NONE = new DefaultLease(0);
 }

@@ -37,9 +37,6 @@ public final class DevCommand implements Callable<Integer> {
 
     private static final String CLUSTER = "dev";
 
-    /** The shortest lease that is safe for every kind of client: programs for the API of Cycle assume it. */
-    private static final long SHORT_LEASE_MILLIS = 15_000;
-
     @CommandLine.Option(
             names = "--data",
             paramLabel = "DIR",
@@ -65,7 +62,7 @@ public final class DevCommand implements Callable<Integer> {
             names = "--lease-ttl",
             paramLabel = "DURATION",
             description = "Lease of pools for which neither an operator nor the application has set one: 1s to 3h."
-                    + " Default: 15s, and the usual 120s for clients without an incarnation, such as curl.")
+                    + " With 10s, a trial fails over in seconds. Default: 120s.")
     private @Nullable String leaseTtl;
 
     @CommandLine.Spec
@@ -94,10 +91,9 @@ public final class DevCommand implements Callable<Integer> {
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }
 
-    /** Libraries check in when they are told to. A person with curl doesn't, and would lose a short lease. */
     private DefaultLease defaultLease() {
         if (leaseTtl == null) {
-            return new DefaultLease(SHORT_LEASE_MILLIS, 0);
+            return DefaultLease.NONE;
         }
         long millis = DurationText.parse(leaseTtl)
                 .filter(ttl -> ttl.compareTo(Duration.ofMillis(StatedLease.MIN_MILLIS)) >= 0
@@ -105,7 +101,7 @@ public final class DevCommand implements Callable<Integer> {
                 .orElseThrow(() -> new CommandLine.ParameterException(
                         spec.commandLine(), "--lease-ttl must be a duration from 1s to 3h, not \"" + leaseTtl + '"'))
                 .toMillis();
-        return new DefaultLease(millis, millis);
+        return new DefaultLease(millis);
     }
 
     private void printUsageHints(NodeConfiguration configuration) {
@@ -127,7 +123,10 @@ public final class DevCommand implements Callable<Integer> {
                 .ifPresent(dns -> out.printf(
                         "DNS: dig @%s -p %d billing.primary.%s%n",
                         dns.host(), dns.port(), configuration.dns().zone()));
-        out.flush();
+        if (leaseTtl == null) {
+out.println("A failover takes up to 2 minutes. For seconds, start it with --lease-ttl 10s.");
+}
+out.flush();
     }
 
     private NodeConfiguration configuration(Path folder) {
