@@ -65,7 +65,9 @@ final class ScenarioOutput {
 
     static String refusal(List<Violation> violations) {
         return violations.stream()
-                .map(each -> each.field() + " is to be " + each.limit() + ", not " + each.value())
+                .map(each -> each.value().isEmpty()
+                        ? each.limit()
+                        : each.field() + " is to be " + each.limit() + ", not " + each.value())
                 .collect(Collectors.joining("; "));
     }
 

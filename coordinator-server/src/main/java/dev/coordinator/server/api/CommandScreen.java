@@ -63,9 +63,7 @@ final class CommandScreen {
     }
 
     private boolean needsScreening(Command.CheckIn checkIn) {
-        return checkIn.write().isPresent()
-                || checkIn.attributes().leaseTtlMillis() != 0
-                || defaultLease.millis() != 0;
+        return checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0 || defaultLease.millis() != 0;
     }
 
     /**

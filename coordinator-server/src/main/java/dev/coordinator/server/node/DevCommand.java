@@ -124,9 +124,9 @@ public final class DevCommand implements Callable<Integer> {
                         "DNS: dig @%s -p %d billing.primary.%s%n",
                         dns.host(), dns.port(), configuration.dns().zone()));
         if (leaseTtl == null) {
-out.println("A failover takes up to 2 minutes. For seconds, start it with --lease-ttl 10s.");
-}
-out.flush();
+            out.println("A failover takes up to 2 minutes. For seconds, start it with --lease-ttl 10s.");
+        }
+        out.flush();
     }
 
     private NodeConfiguration configuration(Path folder) {

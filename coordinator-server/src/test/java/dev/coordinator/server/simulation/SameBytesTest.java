@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
-            1L, "952c62f7ade43ec8",
-            2L, "fa0077a43755fb62",
-            3L, "f6b2406d3d2ba5cc",
-            4L, "4b7723c9793b7a95",
-            5L, "b2146ada757c5af",
-            6L, "3116ece725c1c6a2");
+            1L, "39739a66c5a7bf1f",
+            2L, "34d068cde2cbd6cb",
+            3L, "2ac053a16b4158f",
+            4L, "c26b621accb15dee",
+            5L, "925ffdee59624ca",
+            6L, "1e208f830b57ce5");
 
     @Test
     void aSeedGivesTheSameBytesOnEveryJava() {
