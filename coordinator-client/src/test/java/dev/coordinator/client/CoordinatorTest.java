@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
@@ -63,6 +65,34 @@ final class CoordinatorTest {
             assertThat(FakeNode.taken(notified)).isEqualTo("standby CLOSED");
             assertThat(billing.isPrimary()).isFalse();
             assertThat(node.nextLeave().getIncarnation()).isEqualTo(billing.incarnation());
+        }
+    }
+
+    @Test
+    void supersededInstanceMayJoinAgainWhileItsOldRunStops() throws InterruptedException {
+        node.script = grant(7, 100_000);
+        Semaphore mayStop = new Semaphore(0);
+        try (Coordinator coordinator = connect(node.endpoint())) {
+            Membership old = coordinator.join(MEMBER);
+            old.whilePrimary(epoch -> {
+                notified.add("works");
+                mayStop.acquireUninterruptibly();
+            });
+            assertThat(FakeNode.taken(notified)).isEqualTo("works");
+            node.script = always(
+                    CheckInResponse.newBuilder().setRole(Role.ROLE_SUPERSEDED).build());
+            node.nudge(MEMBER.pool(), MEMBER.instanceId());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> old.status().role() == MemberRole.SUPERSEDED);
+            node.script = grant(8, 100_000);
+
+            coordinator.join(MEMBER, listener);
+            assertThat(FakeNode.taken(notified)).isEqualTo("primary 8");
+            assertThat(node.leaves).isEmpty();
+
+            mayStop.release();
+            assertThat(node.nextLeave().getIncarnation()).isEqualTo(old.incarnation());
         }
     }
 

@@ -5,6 +5,10 @@ import static dev.coordinator.client.Scenario.primary;
 import static dev.coordinator.client.Scenario.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Any;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -90,6 +94,25 @@ final class MembershipRequestsTest {
         it.pass(Duration.ofMinutes(1));
 
         assertThat(it.sent.size()).isBetween(12, 60);
+    }
+
+    @Test
+    void invalidFirstCheckInIsRepeatedOnlyAfterAChange() {
+        it.fail(
+                1,
+                RequestFailure.of(Status.newBuilder()
+                        .setCode(Code.INVALID_ARGUMENT_VALUE)
+                        .addDetails(Any.pack(ErrorInfo.newBuilder()
+                                .setReason("INVALID_FIELD")
+                                .build()))
+                        .build()));
+        it.nudge();
+        it.pass(Duration.ofMinutes(5));
+        assertThat(it.sent).hasSize(1);
+
+        it.unelectable("being repaired");
+
+        assertThat(it.sent).hasSize(2);
     }
 
     @Test
