@@ -70,7 +70,7 @@ type request struct {
 //
 // Call nextRequest when due, and report what became of each request. Report the end of the work with stopped.
 //
-// It follows the rules for clients in docs/concepts.md; clients/conformance tests them.
+// It follows the rules in docs/reference/client-rules.md; clients/conformance tests them.
 type stateMachine struct {
 	grant    *grant   // kept until its work has stopped and its writes have ended
 	inFlight *request // replaced when a later report voids its response

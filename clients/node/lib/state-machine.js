@@ -1,6 +1,6 @@
 // State machine of one membership, without clock, timers or network. Times are in milliseconds of the lease clock.
 //
-// It follows the rules for clients in docs/concepts.md; clients/conformance tests them.
+// It follows the rules in docs/reference/client-rules.md; clients/conformance tests them.
 
 'use strict';
 
