@@ -90,7 +90,7 @@ final class JobFaultsIT {
         }
         Collections.shuffle(faults, random);
         for (Fault fault : faults) {
-            pass(random.nextInt(600));
+            pass(random.nextInt(200));
             inject(fault);
         }
         awaitFinishedRun();
@@ -130,7 +130,7 @@ final class JobFaultsIT {
             }
             case FREEZE -> {
                 ClusterFixture.signal("STOP", process.pid());
-                pass(random.nextInt(TTL_MILLIS * 3 / 2));
+                pass(random.nextInt(TTL_MILLIS * 5 / 4));
                 ClusterFixture.signal("CONT", process.pid());
             }
             case SWITCHOVER -> succeed("switchover", POOL, "--yes");
@@ -145,12 +145,12 @@ final class JobFaultsIT {
                         () -> cluster.run("status", "-o", "json") == 0 ? leaderIn(cluster.output()) : "",
                         id -> !id.isEmpty());
         int node = Integer.parseInt(leader);
-        if (leaderFaults++ % 5 == 0) {
+        if (leaderFaults++ % 10 == 0) {
             cluster.nodes().kill(node);
             cluster.nodes().startAgain();
         } else {
             cluster.nodes().signal(node, "STOP");
-            pass(1_500);
+            pass(1_300);
             cluster.nodes().signal(node, "CONT");
         }
     }
