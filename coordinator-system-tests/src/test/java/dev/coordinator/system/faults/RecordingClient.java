@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +39,12 @@ final class RecordingClient {
 
     /** A primary reports much more often. */
     private static final Duration RECENT = Duration.ofMillis(300);
+
+    /**
+     * A lease counts from before its check-in. So a process that is starved while it connects can receive one that is
+     * almost over, which is no failure of the cluster.
+     */
+    private static final Duration SLOW_START = Duration.ofSeconds(5);
 
     enum Language {
         JAVA,
@@ -76,6 +83,7 @@ final class RecordingClient {
     private final List<String> command;
     private final Map<String, Event.Held> latest = new ConcurrentHashMap<>();
     private Optional<Running> running = Optional.empty();
+    private volatile OptionalLong startingSince = OptionalLong.empty();
 
     private record Running(Process process, Thread reader) {}
 
@@ -110,6 +118,7 @@ final class RecordingClient {
     }
 
     void startAgain() throws IOException {
+        startingSince = OptionalLong.of(System.nanoTime());
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         folder.resolve(instance + ".log").toFile()))
@@ -144,6 +153,11 @@ final class RecordingClient {
         history.add(event);
         if (event instanceof Event.Held held) {
             latest.put(pool, held);
+        } else if (pool.equals(steadyPool()) && startingSince.isPresent()) {
+            if (at - startingSince.getAsLong() > SLOW_START.toNanos()) {
+                history.add(new Event.ClientFault(startingSince.getAsLong(), at, instance));
+            }
+            startingSince = OptionalLong.empty();
         }
     }
 

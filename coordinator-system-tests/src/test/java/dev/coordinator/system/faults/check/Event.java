@@ -18,7 +18,7 @@ public sealed interface Event {
     /** From now on, these nodes must serve: they are healthy and connected to a healthy majority. */
     record Phase(long at, String name, Set<Integer> serving) implements Event {}
 
-    /** A client was frozen, killed or cut off. */
+    /** A client was frozen, killed, cut off, or slow to start. */
     record ClientFault(long from, long until, String instance) implements Event {}
 
     /** A client library has started the work of a primary, and handed it these checkpoints. */
