@@ -42,8 +42,9 @@ final class ManualExamplesIT {
     /** Marks an example of this test, or names the tested source file with which another test compares the code. */
     private static final String TESTED = "<!-- (example: .+|\\w+\\.java: \\w+|\\S+\\.py) -->\\n\\z";
 
-    /** Pages whose first example needs a package manager, a container engine or Helm. These have their own tests. */
-    private static final Set<String> DEPLOYMENTS = Set.of("install.md", "containers.md", "kubernetes.md");
+    /** Pages whose first example needs a package manager, a container engine, Helm or Maven. These have their own tests. */
+    private static final Set<String> TESTED_ELSEWHERE =
+            Set.of("install.md", "containers.md", "kubernetes.md", "reliability.md");
 
     private static final Pattern ABSOLUTE =
             Pattern.compile("(?<![\\w.:/~-])/(?=opt|usr/local|etc/coordinator|backups)");
@@ -173,7 +174,7 @@ final class ManualExamplesIT {
         String introduction = text.substring(0, text.indexOf("```"));
 
         assertThat(introduction).doesNotContain("\n## ");
-        if (!DEPLOYMENTS.contains(page.getFileName().toString())) {
+        if (!TESTED_ELSEWHERE.contains(page.getFileName().toString())) {
             assertThat(introduction).containsPattern(TESTED);
         }
         assertThat(EXAMPLE.matcher(text).replaceAll(""))
