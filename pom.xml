@@ -6,7 +6,7 @@
 
   <groupId>dev.coordinator</groupId>
   <artifactId>coordinator-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Coordinator</name>
