@@ -91,6 +91,7 @@
     <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode</test.jvm>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <axe.version>4.10.2</axe.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <h2.version>2.4.240</h2.version>

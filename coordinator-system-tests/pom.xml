@@ -73,6 +73,19 @@
       <version>42.7.14</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for axe.min.js, which checks the accessibility of the console. -->
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <version>${axe.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -213,6 +226,30 @@
               <forkCount>1</forkCount>
               <includes>
                 <include>**/FaultCampaign.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -DskipTests -Pconsole -pl coordinator-system-tests -am: measures the first paint of the console
+         with 100,000 pools; prints lines that begin with FIGURE. -->
+    <profile>
+      <id>console</id>
+      <properties>
+        <alone.skip>true</alone.skip>
+        <console.run>ConsoleFigures</console.run>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/${console.run}.java</include>
               </includes>
             </configuration>
           </plugin>

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Loader of the files of the web console from the jar. */
 public final class ConsoleFiles {
@@ -19,34 +20,39 @@ public final class ConsoleFiles {
             "announce.js",
             "api.js",
             "backoff.js",
-            "cluster-feed.js",
+            "charts.js",
             "cluster-view.js",
             "console.css",
             "dialog.js",
             "dom.js",
             "durations.js",
             "events.js",
-            "extrapolation.js",
+            "feed.js",
             "format.js",
+            "host-drain.js",
+            "hosts-view.js",
             "icon.svg",
             "instance-text.js",
-            "instances-view.js",
             "keys.js",
             "list-view.js",
+            "live.js",
             "main.js",
             "operation-text.js",
-            "pool-feed.js",
+            "overview-view.js",
+            "pages.css",
+            "parts.js",
+            "pool-cards.js",
+            "pool-table.js",
             "pool-text.js",
             "pool-view.js",
-            "pools-feed.js",
             "preferences.js",
-            "preview-text.js",
+            "request-form.js",
             "route.js",
             "session.js",
             "sign-in.js",
             "source.js",
             "timeline.js",
-            "virtual-rows.js");
+            "types.js");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -56,6 +62,8 @@ public final class ConsoleFiles {
 
     /** Attribute of the page that enables actions. */
     private static final String ACTIONS = "data-actions=\"off\"";
+
+    private static final String MODULES = "<!-- modules -->";
 
     private ConsoleFiles() {}
 
@@ -69,9 +77,16 @@ public final class ConsoleFiles {
         if (!page.text().contains(ACTIONS)) {
             throw new IllegalStateException("the page of the console doesn't contain " + ACTIONS);
         }
-        return actions
-                ? new ConsoleFile(page.name(), page.type(), page.text().replace(ACTIONS, "data-actions=\"on\""))
-                : page;
+        String text = page.text().replace(MODULES, preloads());
+        return new ConsoleFile(page.name(), page.type(), actions ? text.replace(ACTIONS, "data-actions=\"on\"") : text);
+    }
+
+    /** With these links a browser requests all modules at once, and not one level of imports after the other. */
+    private static String preloads() {
+        return LOADED.stream()
+                .filter(name -> name.endsWith(".js") && !name.equals("types.js"))
+                .map(name -> "<link rel=\"modulepreload\" href=\"console/" + name + "\">")
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the files that the page loads. */

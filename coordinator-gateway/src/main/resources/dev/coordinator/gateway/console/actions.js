@@ -1,236 +1,225 @@
 /**
- * Actions of an operator on a pool. Each opens a dialog that shows the expected result and asks for a reason for the
- * history.
+ * Actions of an operator on a pool. Each opens a dialog with the node's preview, and asks for a reason for the history.
+ * Then the page shows its progress and its result.
  */
 
-import { ApiError, encodeName, post } from './api.js';
+/** @import {Context, Instance, PoolData, Tone} from './types.js' */
+
+import { announce } from './announce.js';
+import { encodeName, get, post } from './api.js';
 import { field, open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { parse } from './durations.js';
-import * as previews from './preview-text.js';
+import { kindOf } from './format.js';
 import { ineligibleReason } from './instance-text.js';
-import { RESULTS, SwitchoverTracker } from './operation-text.js';
-import { author, setAuthor } from './preferences.js';
-import { token, wantToken } from './session.js';
+import { RESULTS } from './operation-text.js';
+import { actionButton, command, commandLine, icon } from './parts.js';
+import { RequestForm, messageOf, operationFailed } from './request-form.js';
 
-const MAX_REASON = 256;
-const MAX_AUTHOR = 150;
 const MAX_MS = 365 * 86_400_000;
 
+/** `moves`: it chooses a new primary. `until`: it may have a duration, and names what ends it otherwise. */
+const VERBS = {
+  switchOver: { words: 'Switch over', command: 'switchover', moves: true, until: '' },
+  failOver: { words: 'Fail over', command: 'failover', moves: true, until: '' },
+  callOffHandover: { words: 'Cancel handover', command: 'call-off', moves: false, until: '' },
+  pause: { words: 'Pause', command: 'pause', moves: false, until: 'resumed' },
+  resume: { words: 'Resume', command: 'resume', moves: false, until: '' },
+  cordon: { words: 'Cordon', command: 'cordon', moves: false, until: 'uncordoned' },
+  uncordon: { words: 'Uncordon', command: 'uncordon', moves: false, until: '' },
+};
+
+/** @typedef {keyof VERBS} Verb */
+
 export class Actions {
-  #offered;
-  #signIn;
-  #tracker = null;
+  #context;
+  #name;
+  #feed;
+  /** @type {{text: string, tone: Tone, move: {logIndex: number, from: string} | null} | null} */
+  #notice = null;
 
   /**
-   * @param {boolean} offered whether this page offers actions
-   * @param {function()} signIn asks for a token
+   * @param {Context} context
+   * @param {string} name of the pool
+   * @param {{data: PoolData | null, poke: () => void}} feed
    */
-  constructor(offered, signIn) {
-    this.#offered = offered;
-    this.#signIn = signIn;
+  constructor(context, name, feed) {
+    this.#context = context;
+    this.#name = name;
+    this.#feed = feed;
   }
 
-  /** Buttons for a pool. @param {function(string)} notice shows the result */
-  ofPool(feed, pool, notice) {
-    if (!this.#offered) {
-      return [];
+  /** @param {PoolData} data */
+  ofPool({ explanation: { pool } }) {
+    /** @type {Verb[]} */
+    const verbs = ['switchOver', 'failOver', pool.paused ? 'resume' : 'pause'];
+    if (pool.state === 'POOL_STATE_DRAINING') {
+      verbs.push('callOffHandover');
     }
-    return [
-      button('switchOver', 'Switch over…', () => this.#switchOver(feed, notice, '')),
-      pool.state === 'POOL_STATE_DRAINING'
-        ? button('callOffHandover', 'Cancel handover…', () =>
-            this.#ask(feed, notice, {
-              verb: 'callOffHandover',
-              title: `Cancel the handover of ${feed.name}`,
-              confirm: 'Cancel handover',
-              preview: () => previews.callOff(feed.pool),
-            }),
-          )
-        : null,
-      pool.paused
-        ? button('resume', 'Resume…', () =>
-            this.#ask(feed, notice, {
-              verb: 'resume',
-              title: `Resume ${feed.name}`,
-              confirm: 'Resume',
-              preview: () => previews.resume(feed.pool),
-            }),
-          )
-        : button('pause', 'Pause…', () =>
-            this.#ask(feed, notice, {
-              verb: 'pause',
-              title: `Pause ${feed.name}`,
-              confirm: 'Pause',
-              lasts: 'resumed',
-              preview: () => previews.pause(feed.pool),
-            }),
-          ),
-    ];
+    return this.#context.offersActions && verbs.map((verb) => actionButton(verb, `${VERBS[verb].words}…`, () => this.#ask(verb, '')));
   }
 
-  /** Buttons for an instance. */
-  ofInstance(feed, instance, notice) {
-    if (!this.#offered) {
-      return [];
-    }
+  /** @param {Instance} instance */
+  ofInstance(instance) {
     const id = instance.instanceId;
-    const cordon = instance.cordon
-      ? button(
-          `uncordon ${id}`,
-          'Uncordon…',
-          () =>
-            this.#ask(feed, notice, {
-              verb: 'uncordon',
-              instance: id,
-              title: `Uncordon ${id}`,
-              confirm: 'Uncordon',
-              preview: () => previews.uncordon(instance),
-            }),
-          `Uncordon ${id}`,
-        )
-      : button(
-          `cordon ${id}`,
-          'Cordon…',
-          () =>
-            this.#ask(feed, notice, {
-              verb: 'cordon',
-              instance: id,
-              title: `Cordon ${id}`,
-              confirm: 'Cordon',
-              lasts: 'uncordoned',
-              preview: () => previews.cordon(feed.pool, instance),
-            }),
-          `Cordon ${id}`,
-        );
-    const make =
-      feed.pool && feed.pool.primary && ineligibleReason(instance) === null
-        ? button(`make ${id}`, 'Make primary…', () => this.#switchOver(feed, notice, id), `Make ${id} primary`)
-        : null;
-    return [make, cordon];
+    const verb = instance.cordon ? 'uncordon' : 'cordon';
+    const mayLead = this.#feed.data?.explanation.pool.primary && ineligibleReason(instance) === null;
+    return (
+      this.#context.offersActions && [
+        mayLead && actionButton(`make ${id}`, 'Make primary…', () => this.#ask('switchOver', id), id),
+        actionButton(`${verb} ${id}`, `${VERBS[verb].words}…`, () => this.#ask(verb, id), id),
+      ]
+    );
   }
 
-  /** Processes a change. Returns the result of a switchover that was requested here, if this change ends it. */
-  poolChanged(change) {
-    const end = this.#tracker ? this.#tracker.end(change) : null;
-    if (end) {
-      this.#tracker = null;
-    }
-    return end;
+  /**
+   * @param {Verb} verb
+   * @param {string} id of the instance that it concerns, or of the new primary; may be empty
+   */
+  #ask(verb, id) {
+    const { words, moves, until } = VERBS[verb];
+    const form = new RequestForm();
+    const select = this.#candidates(id);
+    const length = h('input', { name: 'length', autocomplete: 'off', placeholder: '30m' });
+    const instance = moves ? '' : id;
+    /** Epoch of the last preview: a failover must not hit a primary that has taken over since. */
+    let epoch = '0';
+    const dialog = open({
+      title: instance ? `${words} ${instance}` : `${words}: ${this.#name}`,
+      confirm: words,
+      content: [
+        moves && field('To', select, ''),
+        form.effect,
+        until && field('Duration', length, `For example 30m or 2h. Empty: until it is ${until}.`),
+        form.fields(),
+      ],
+      confirmed: async () => {
+        const forMs = length.value.trim() === '' ? undefined : parse(length.value);
+        if (forMs === null || (forMs ?? 0) > MAX_MS) {
+          dialog.fail(`“${length.value}” is not a duration like 500ms, 30s, 2m or 1h30m, or is longer than 365d`);
+          return false;
+        }
+        const move = { to: moves ? select.value : undefined, epoch: verb === 'failOver' ? epoch : undefined };
+        try {
+          await this.#send(verb, instance, { ...move, forMs, comment: form.comment, requestedBy: form.requestedBy() });
+          return true;
+        } catch (failure) {
+          dialog.fail(operationFailed(failure, this.#context));
+          return false;
+        }
+      },
+    });
+    const showCommand = () => {
+      const options = { to: moves && select.value, for: length.value.replace(/\s/g, ''), comment: form.comment };
+      fill(form.equivalent, command(commandLine(VERBS[verb].command, [this.#name, instance].filter(Boolean), options)));
+    };
+    const predict = async () => {
+      const to = select.value;
+      dialog.enable(false);
+      showCommand();
+      const preview = await this.#preview(verb, moves ? to : instance);
+      if (to === select.value) {
+        epoch = preview.epoch;
+        fill(form.effect, preview.text.map((sentence) => h('p', {}, sentence)));
+        form.effect.classList.toggle('bad', preview.rejected);
+        dialog.enable(!preview.rejected);
+      }
+    };
+    select.onchange = predict;
+    length.oninput = showCommand;
+    form.reason.oninput = showCommand;
+    (moves ? select : form.reason).focus();
+    predict();
   }
 
-  #switchOver(feed, notice, to) {
-    const best = feed.explanation && feed.explanation.handoverTo;
-    const select = h(
+  /** @param {string} selected */
+  #candidates(selected) {
+    const best = this.#feed.data?.explanation.handoverTo;
+    const others = (this.#feed.data?.instances ?? []).filter((each) => !['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(each.role));
+    return h(
       'select',
       { name: 'to' },
       h('option', { value: '' }, best ? `the best candidate (${best} now)` : 'the best candidate'),
-      feed.instances
-        .filter((each) => !['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(each.role))
-        .map((each) =>
-          h(
-            'option',
-            { value: each.instanceId, selected: each.instanceId === to, disabled: ineligibleReason(each) !== null },
-            each.instanceId + (ineligibleReason(each) ? `, which ${ineligibleReason(each)}` : ''),
-          ),
-        ),
+      others.map((each) => {
+        const why = ineligibleReason(each);
+        const properties = { value: each.instanceId, selected: each.instanceId === selected, disabled: why !== null };
+        return h('option', properties, each.instanceId, why && `, which ${why}`);
+      }),
     );
-    this.#ask(feed, notice, {
-      verb: 'switchOver',
-      title: `Switch ${feed.name} over`,
-      confirm: 'Switch over',
-      extra: field('To', select),
-      watched: select,
-      body: () => (select.value ? { to: select.value } : {}),
-      predict: () => previews.switchover(feed.explanation, feed.instances, feed.changes, select.value),
-    });
   }
 
   /**
-   * @param action `preview` or `predict` returns the expected result; `lasts` names what ends the state, if it can end
-   *     automatically
+   * @param {Verb} verb
+   * @param {string} instance
+   * @returns {Promise<{rejected: boolean, text: string[], epoch: string}>}
    */
-  #ask(feed, notice, action) {
-    const effect = h('div', { class: 'effect', id: 'effect', 'aria-live': 'polite' });
-    const reason = h('input', { name: 'reason', required: true, maxlength: MAX_REASON, autocomplete: 'off' });
-    const who = h('input', { name: 'author', maxlength: MAX_AUTHOR, autocomplete: 'off', value: author() });
-    const length = h('input', { name: 'length', autocomplete: 'off', placeholder: '30m' });
-    const dialog = open({
-      title: action.title,
-      confirm: action.confirm,
-      content: [
-        action.extra,
-        effect,
-        action.lasts ? field('Duration', length, `For example 30m or 2h. Empty: until it is ${action.lasts}.`) : null,
-        field('Reason', reason, 'Stored in the history.'),
-        field('Your name', who, 'Stored in the history with your address. It is not verified.'),
-      ],
-      confirmed: () => this.#send(feed, notice, action, { reason, who, length }, dialog),
-    });
-    const predict = () => {
-      const prediction = action.predict ? action.predict() : { refused: false, sentences: action.preview() };
-      fill(
-        effect,
-        prediction.sentences.map((each) => h('p', {}, each)),
-      );
-      dialog.enable(!prediction.refused);
-    };
-    predict();
-    if (action.watched) {
-      action.watched.addEventListener('change', predict);
-    }
-    (action.watched || reason).focus();
-  }
-
-  async #send(feed, notice, action, { reason, who, length }, dialog) {
-    const body = {
-      ...(action.body ? action.body() : {}),
-      comment: reason.value.trim(),
-      requestedBy: requestedBy(who.value.trim()),
-    };
-    if (length.value.trim() !== '') {
-      body.forMs = parse(length.value);
-      if (body.forMs === null || body.forMs > MAX_MS) {
-        dialog.fail(`“${length.value}” is not a duration like 500ms, 30s, 2m or 1h30m, or is longer than 365d`);
-        return false;
-      }
-    }
-    setAuthor(who.value.trim());
-    const before = feed.pool;
-    const of = action.instance ? `/instances/${encodeName(action.instance)}` : '';
+  async #preview(verb, instance) {
+    const operation = `PREVIEWED_OPERATION_${verb.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
     try {
-      const { outlook } = await post(`pools/${encodeName(feed.name)}${of}:${action.verb}`, body);
-      this.#tracker = action.verb === 'switchOver' ? new SwitchoverTracker(feed.name, outlook.logIndex) : null;
-      notice(RESULTS[action.verb](outlook, feed.name, action.instance, before));
-      feed.poke();
-      return true;
+      return await get(`pools/${encodeName(this.#name)}:preview`, { operation, instance_id: instance });
     } catch (failure) {
-      dialog.fail(sentence(failure));
-      if (failure instanceof ApiError && failure.status === 401) {
-        dialog.close();
-        this.#signIn();
-      } else if (failure instanceof ApiError && failure.status === 403 && !token()) {
-        wantToken();
-      }
-      return false;
+      const epoch = this.#feed.data?.explanation.pool.primary?.epoch ?? '0';
+      return { rejected: false, text: [`There is no preview: ${messageOf(failure)}`], epoch };
     }
   }
-}
 
-/** Name for the history. */
-const requestedBy = (name) => (name ? `${name} by the console` : 'the console');
-
-function sentence(failure) {
-  if (failure instanceof ApiError && failure.reason !== 'OUTCOME_UNKNOWN' && failure.status !== 504) {
-    return failure.message;
+  /**
+   * @param {Verb} verb
+   * @param {string} instance
+   * @param {object} body
+   */
+  async #send(verb, instance, body) {
+    const before = this.#feed.data?.explanation.pool;
+    const of = instance ? `/instances/${encodeName(instance)}` : '';
+    const { outlook } = await post(`pools/${encodeName(this.#name)}${of}:${verb}`, body);
+    const { moves } = VERBS[verb];
+    const text = RESULTS[verb === 'failOver' ? 'switchOver' : verb](outlook, this.#name, instance, before);
+    this.#notice = { text, tone: moves ? 'plain' : 'good', move: moves ? { logIndex: Number(outlook.logIndex), from: outlook.primary } : null };
+    announce(text);
+    this.#feed.poke();
+    this.#context.redraw();
   }
-  return `${failure.message}. The operation may have been applied: check the history before you retry.`;
-}
 
-function button(action, words, does, label) {
-  return h(
-    'button',
-    { type: 'button', 'data-action': action, 'aria-label': label ? `${label}…` : null, onclick: does },
-    words,
-  );
+  /**
+   * Follows a move to its end.
+   *
+   * @param {PoolData} data just read
+   */
+  update({ explanation, changes }) {
+    const move = this.#notice?.move;
+    if (move && Number(explanation.logIndex) >= move.logIndex && explanation.pool.state === 'POOL_STATE_HELD') {
+      const end = changes.find((change) => ['GRANTED', 'DRAIN_CALLED_OFF'].includes(kindOf(change)));
+      const hasMoved = explanation.pool.primary?.instanceId !== move.from;
+      this.#notice = { text: `${end?.text ?? 'The handover has ended'}.`, tone: hasMoved ? 'good' : 'doubtful', move: null };
+    }
+  }
+
+  /** The progress or the result of the last action. */
+  render() {
+    if (this.#notice === null) {
+      return null;
+    }
+    const { text, tone, move } = this.#notice;
+    const hasStopped = !this.#feed.data?.explanation.pool.primary;
+    /** @type {(isDone: boolean, words: string) => HTMLElement} */
+    const step = (isDone, words) =>
+      h('li', {}, icon(isDone ? 'good' : 'waiting'), words, h('span', { class: 'unseen' }, isDone ? ': done' : ': waiting'));
+    const onclick = () => {
+      this.#notice = null;
+      this.#context.redraw();
+    };
+    return h(
+      'div',
+      { id: 'notice', class: `notice ${tone}` },
+      icon(tone),
+      h(
+        'div',
+        {},
+        h('p', {}, text),
+        move &&
+          h('ol', { class: 'progress' }, step(true, 'Requested'), move.from && step(hasStopped, `${move.from} stops`), step(false, 'The next primary checks in')),
+      ),
+      h('button', { type: 'button', onclick }, 'Dismiss'),
+    );
+  }
 }

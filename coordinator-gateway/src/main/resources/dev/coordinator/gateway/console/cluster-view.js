@@ -1,173 +1,198 @@
-/** Page of the cluster, as one node sees it: nodes, roles, replication lag and findings. */
+/** Page of the cluster: a picture of the nodes, their findings, and charts. */
 
-import { factList, fill, findingList, h, setAttribute, setText, table } from './dom.js';
+/** @import {Child} from './dom.js' */
+/** @import {Cluster, ClusterNode, Context, Finding, NodeChange, NodeReport, Page, Status, Tone} from './types.js' */
+
+import { get } from './api.js';
+import { activityCharts } from './charts.js';
+import { h, table } from './dom.js';
 import { micros, rough } from './durations.js';
-import { bytes, count, localTime, nodeRoleLabel } from './format.js';
+import { Feed } from './feed.js';
+import { bytes, localTime, words } from './format.js';
+import { badge, card, counted, empty, factList, findingList, icon, number } from './parts.js';
 
-const KINDS = { ADDED: 'was added', JOINED: 'joined', MOVED: 'was moved', REMOVED: 'was removed', LEFT: 'left' };
+const PAUSE_MS = 3_000;
+const DAY_MS = 86_400_000;
 
+/**
+ * Findings of this node and of all that report to it, each once, problems first.
+ *
+ * @param {Cluster} cluster
+ */
+export function clusterFindings({ status, activity }) {
+  const others = activity.reports.filter((report) => report.nodeId !== status.nodeId);
+  const all = [...others.flatMap((report) => report.findings), ...status.findings];
+  const unique = new Map(all.map((each) => [`${each.nodeId} ${each.check} ${each.text.replace(/\d+/g, '')}`, each]));
+  /** @param {Finding} each */
+  const rank = (each) => (each.severity === 'SEVERITY_PROBLEM' ? 0 : 1);
+  return [...unique.values()].sort((one, other) => rank(one) - rank(other));
+}
+
+/** @type {(node: ClusterNode, status: Status) => boolean} */
+export const isReachable = (node, status) =>
+  node.nodeId === status.nodeId || (node.withinReach ?? (node.behind !== undefined || node.nodeId === status.leaderId));
+
+/** @implements {Page} */
 export class ClusterView {
-  element;
-  #feed;
-  #title = h('h1', { tabindex: '-1' }, 'Cluster');
-  #state = h('p', { class: 'state' });
-  #findings = h('div');
-  #nodes = h('section', { 'aria-labelledby': 'nodes-title' });
-  #own = h('section', { 'aria-labelledby': 'own-title' });
-  #changes = h('section', { 'aria-labelledby': 'changes-title' });
-  #shown = '';
+  title = 'Cluster';
+  source;
+  #context;
+  #changes;
 
-  constructor(feed) {
-    this.#feed = feed;
-    this.element = h(
+  /** @param {Context} context */
+  constructor(context) {
+    this.#context = context;
+    this.source = context.cluster.source;
+    /** @type {Feed<{changes: NodeChange[]}>} */
+    this.#changes = new Feed((_, signal) => get('cluster/changes', {}, { signal }), PAUSE_MS, context);
+  }
+
+  /** @param {AbortSignal} signal */
+  run(signal) {
+    this.#context.cluster.poke();
+    this.#changes.run(signal);
+  }
+
+  poolChanged() {
+    // This page shows no pools.
+  }
+
+  render() {
+    const cluster = this.#context.cluster.data;
+    return h(
       'article',
       { class: 'cluster' },
-      h('header', {}, this.#title, this.#state, this.#findings),
+      h('header', { class: 'page-head' }, h('h1', { tabindex: '-1' }, 'Cluster')),
+      cluster && this.#content(cluster),
+    );
+  }
+
+  /** @param {Cluster} cluster */
+  #content(cluster) {
+    const { status, activity } = cluster;
+    const findings = clusterFindings(cluster);
+    const [tone, sentence] = quorum(status, findings);
+    const leader = status.nodes.find((node) => node.nodeId === status.leaderId);
+    /** @param {ClusterNode} node */
+    const show = (node) =>
+      nodeCard(
+        node,
+        status,
+        activity.reports.find((report) => report.nodeId === node.nodeId),
+        findings.filter((each) => each.nodeId === node.nodeId),
+      );
+    const followers = status.nodes.filter((node) => node !== leader);
+    return [
+      h('p', { id: 'health', class: `health ${tone}` }, icon(tone), sentence),
+      findingList(findings.filter((each) => !status.nodes.some((node) => node.nodeId === each.nodeId))),
       h(
-        'div',
-        { class: 'columns' },
-        h('div', { class: 'column' }, this.#nodes, this.#changes),
-        h('div', { class: 'column side' }, this.#own),
+        'section',
+        { id: 'nodes', class: `nodes ${leader ? 'led' : ''}`, 'aria-label': 'Nodes' },
+        leader && h('div', { class: 'leader' }, show(leader)),
+        followers.length > 0 &&
+          h(
+            'ul',
+            { class: 'followers' },
+            followers.map((node) =>
+              h('li', { 'data-key': node.nodeId, class: isReachable(node, status) ? '' : 'cut' }, show(node)),
+            ),
+          ),
       ),
-    );
-  }
-
-  get title() {
-    return 'Cluster';
-  }
-
-  get source() {
-    return this.#feed.source;
-  }
-
-  focus() {
-    this.#title.focus({ preventScroll: true });
-  }
-
-  changed() {
-    const status = this.#feed.status;
-    const key = JSON.stringify([status, this.#feed.changes]);
-    if (status === null || key === this.#shown) {
-      return;
-    }
-    this.#shown = key;
-    const leads = status.leaderId !== '';
-    setText(
-      this.#state,
-      `Cluster ${status.clusterId}: ` +
-        `${leads ? `${status.leaderId} is the leader in term ${status.term}` : 'no leader is known'}; ` +
-        `${count(status.nodes.length, 'node')}. Reported by ${status.nodeId}.`,
-    );
-    setAttribute(this.#state, 'class', `state ${leads ? (status.findings.length > 0 ? 'doubtful' : 'good') : 'bad'}`);
-    fill(this.#findings, findingList(status.findings));
-    this.#showNodes(status);
-    this.#showOwn(status);
-    this.#showChanges();
-  }
-
-  tick() {
-    // This page has no countdowns.
-  }
-
-  #showNodes(status) {
-    const rows = status.nodes.map((node) => [
-      node.nodeId + (node.nodeId === status.nodeId ? ' (this node)' : ''),
-      role(node, status),
-      behind(node, status),
-      reachable(node, status),
-      node.apiAddress,
-      node.raftAddress,
-      problem(node, status),
-    ]);
-    const headings = ['Node', 'Role', 'Behind', 'Reachable', 'API', 'Raft', 'Problem'];
-    fill(
-      this.#nodes,
-      h('h2', { id: 'nodes-title' }, 'Nodes'),
-      h('div', { class: 'wide' }, table('The nodes of the cluster', headings, rows)),
-      h(
-        'p',
-        { class: 'note' },
-        'Behind: number of log entries, as last reported by each node. For details, run coordctl cluster status.',
-      ),
-    );
-  }
-
-  #showOwn(status) {
-    const writes = status.logWrites;
-    const pairs = [
-      ['Role', nodeRoleLabel(status.role)],
-      ['Term', status.term],
-      ['Applied', status.appliedIndex],
-      ['Committed', status.committedIndex],
-      ['Stored', status.lastLogIndex],
-      ['Check-ins applied', status.checkInsApplied],
-      ['Pools, instances', `${status.pools}, ${status.instances}`],
-      ['Sessions', status.sessions],
-      ['Cluster time', rough(Number(status.clusterTimeMs))],
-      ['Up for', rough(Number(status.uptimeMs))],
-      ['Disk', `${bytes(Number(status.diskFreeBytes))} of ${bytes(Number(status.diskTotalBytes))} free`],
-      [
-        'Log writes',
-        writes && writes.count !== '0'
-          ? `median ${micros(writes.medianUs)}, p99 ${micros(writes.p99Us)}, max ${micros(writes.maxUs)}`
-          : 'none recently',
-      ],
-      ['Version', status.version],
+      activityCharts(activity.periods),
+      h('div', { id: 'columns', class: 'columns' }, nodeChanges(this.#changes.data?.changes ?? []), about(status)),
     ];
-    fill(this.#own, h('h2', { id: 'own-title' }, status.nodeId), factList(pairs));
-  }
-
-  #showChanges() {
-    const rows = this.#feed.changes.map((each) => [
-      localTime(Number(each.wallTimeMs)),
-      `${each.node.nodeId} ${KINDS[String(each.kind).replace('NODE_CHANGE_KIND_', '')] || 'was changed'}`,
-      each.requestedBy || '–',
-      each.comment || '',
-    ]);
-    fill(
-      this.#changes,
-      h('h2', { id: 'changes-title' }, 'Changes of the nodes'),
-      rows.length === 0
-        ? h('p', {}, 'None since the cluster was created.')
-        : h('div', { class: 'wide' }, table('Changes of the nodes', ['Time', 'Change', 'By', 'Reason'], rows)),
-    );
   }
 }
 
+/** @type {(status: Status, findings: Finding[]) => [Tone, string]} */
+function quorum(status, findings) {
+  if (status.leaderId === '') {
+    return ['bad', `${status.nodeId} knows no leader. Without one, no lease is granted or renewed.`];
+  }
+  const voters = status.nodes.filter((node) => node.standing !== 'NODE_STANDING_JOINING');
+  const up = voters.filter((node) => isReachable(node, status)).length;
+  const spare = up - (Math.floor(voters.length / 2) + 1);
+  const isBad = findings.some((each) => each.severity === 'SEVERITY_PROBLEM');
+  return [
+    isBad ? 'bad' : findings.length > 0 || up < voters.length ? 'doubtful' : 'good',
+    `${up} of ${counted(voters.length, 'voter')} ${up === 1 ? 'responds' : 'respond'}, so ` +
+      `${spare > 0 ? number(spare) : 'none'} may fail. ${status.leaderId} is the leader in term ${status.term}.`,
+  ];
+}
+
+/** @type {(node: ClusterNode, status: Status) => [Tone, string]} */
 function role(node, status) {
-  if (node.standing === 'NODE_STANDING_JOINING' || node.standing === 'NODE_STANDING_LEAVING') {
-    return { text: node.standing === 'NODE_STANDING_JOINING' ? 'joining' : 'leaving', cssClass: 'doubtful' };
+  if (!isReachable(node, status)) {
+    return ['bad', 'no response'];
   }
-  if (node.nodeId === status.nodeId) {
-    const good = status.role === 'NODE_ROLE_LEADER' ? 'good' : 'plain';
-    return { text: nodeRoleLabel(status.role), cssClass: status.role === 'NODE_ROLE_FAILED' ? 'bad' : good };
+  if (node.standing !== 'NODE_STANDING_MEMBER') {
+    return ['doubtful', words(node.standing, 'NODE_STANDING_')];
   }
-  return node.nodeId === status.leaderId ? { text: 'leader', cssClass: 'good' } : { text: 'voter', cssClass: 'plain' };
+  if (node.nodeId === status.leaderId) {
+    return ['good', 'leader'];
+  }
+  if (node.nodeId === status.nodeId && status.role === 'NODE_ROLE_FAILED') {
+    return ['bad', 'failed'];
+  }
+  return status.leaderId ? ['plain', 'follower'] : ['doubtful', 'voter'];
 }
 
-function behind(node, status) {
-  if (node.nodeId === status.nodeId) {
-    return String(Math.max(0, Number(status.committedIndex) - Number(status.appliedIndex)));
-  }
-  if (node.behind !== undefined) {
-    return node.behind;
-  }
-  return node.lastLogIndex === '0' ? '–' : String(Math.max(0, Number(status.lastLogIndex) - Number(node.lastLogIndex)));
+/** @type {(node: ClusterNode, status: Status, report: NodeReport | undefined, findings: Finding[]) => HTMLElement} */
+function nodeCard(node, status, report, findings) {
+  const isSelf = node.nodeId === status.nodeId;
+  const lag = isSelf ? Math.max(0, Number(status.committedIndex) - Number(status.appliedIndex)) : node.behind;
+  const writes = report?.logWrites;
+  const days = Math.floor((Number(report?.certificateEndMs) - Number(status.wallTimeMs)) / DAY_MS);
+  const certificate = report?.certificateEndMs === '0' ? 'no TLS' : days < 0 ? 'expired' : `${counted(days, 'day')} left`;
+  /** @type {[string, Child][]} */
+  const figures = [
+    ['Lag', lag === undefined ? '–' : `${number(lag)} ${Number(lag) === 1 ? 'entry' : 'entries'}`],
+    ['Disk write, p99', writes && writes.count !== '0' ? micros(writes.p99Us) : '–'],
+    ['Disk free', report ? bytes(Number(report.diskFreeBytes)) : '–'],
+    ['Connections', report ? number(report.connections) : '–'],
+    ['Certificate', report ? certificate : '–'],
+    ['Version', report ? report.version : '–'],
+  ];
+  const uptime = report ? ` · up ${rough(Number(report.uptimeMs))}` : '';
+  return h(
+    'div',
+    { class: 'card node', 'data-node': node.nodeId },
+    h('div', { class: 'card-head' }, h('h2', {}, node.nodeId, isSelf && h('small', {}, ' this node')), badge(...role(node, status))),
+    h('p', { class: 'note' }, `API ${node.apiAddress} · Raft ${node.raftAddress}${uptime}`),
+    factList(figures),
+    findingList(findings),
+  );
 }
 
-function reachable(node, status) {
-  if (node.withinReach === undefined && node.behind === undefined) {
-    return '–';
-  }
-  const reached = node.withinReach || node.behind !== undefined || node.nodeId === status.nodeId;
-  return reached ? { text: 'yes', cssClass: 'plain' } : { text: 'no', cssClass: 'bad' };
+/** @param {NodeChange[]} changes oldest first */
+function nodeChanges(changes) {
+  const rows = changes.map((each) => [
+    `${each.node.nodeId} ${words(each.kind, 'NODE_CHANGE_KIND_')}`,
+    localTime(Number(each.wallTimeMs)),
+    each.requestedBy || '–',
+    each.comment,
+  ]);
+  return card(
+    'roster',
+    'Changes of the nodes',
+    null,
+    rows.length > 0
+      ? table('Changes of the nodes', ['Change', 'Time', 'By', 'Reason'], rows.reverse())
+      : empty('None since the cluster was created.'),
+  );
 }
 
-function problem(node, status) {
-  const own = node.nodeId === status.nodeId;
-  const text =
-    node.trouble ||
-    (own && status.draining ? 'is being drained' : '') ||
-    (own && status.leaderId === '' ? 'knows no leader' : '');
-  return text ? { text, cssClass: 'bad' } : '–';
+/** @param {Status} status */
+function about(status) {
+  return card(
+    'about',
+    'About',
+    null,
+    factList([
+      ['Name', status.clusterName || 'not set: cluster.name'],
+      ['Id', h('code', {}, status.clusterId)],
+      ['Lease rules', `version ${status.rulesVersion}`],
+      ['Committed entries', number(status.committedIndex)],
+    ]),
+  );
 }

@@ -6,9 +6,7 @@ export function words(name, prefix) {
   return bare === 'UNSPECIFIED' ? '' : bare.toLowerCase().replaceAll('_', ' ');
 }
 
-export const stateLabel = (state) => words(state, 'POOL_STATE_');
 export const roleLabel = (role) => words(role, 'ROLE_');
-export const nodeRoleLabel = (role) => words(role, 'NODE_ROLE_');
 
 const SEVERITY_CLASSES = { SEVERITY_GOOD: 'good', SEVERITY_WARNING: 'doubtful', SEVERITY_PROBLEM: 'bad' };
 
@@ -17,11 +15,6 @@ export const severityClass = (severity) => SEVERITY_CLASSES[severity] || 'plain'
 
 /** Kind of a change without its prefix. */
 export const kindOf = (change) => change.kind.replace('CHANGE_KIND_', '');
-
-/** "1 node", "2 nodes". */
-export function count(number, noun) {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
-}
 
 const two = (number) => String(number).padStart(2, '0');
 
@@ -33,14 +26,6 @@ export function localTime(timestamp) {
   }
   const day = `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())}`;
   return `${day} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
-}
-
-/** Labels on one line, sorted by key: "version=7, zone=a". */
-export function labels(map) {
-  return Object.entries(map || {})
-    .sort(([one], [other]) => (one < other ? -1 : 1))
-    .map(([key, value]) => `${key}=${value}`)
-    .join(', ');
 }
 
 /** Size of memory or storage, in powers of 1024: "12.3 GiB". */

@@ -51,13 +51,6 @@ export function reason(instance) {
   return parts.join('; ');
 }
 
-/**
- * Time until the instance counts as lost; null if that doesn't apply. @param instance extrapolated to the current time
- */
-export function lostIn(instance, ttlMillis) {
-  return instance.live && !instance.left ? Math.max(0, ttlMillis - instance.lastCheckInAgoMs) : null;
-}
-
 /** Reason why the instance can't become primary now; null if it can. */
 export function ineligibleReason(instance) {
   if (instance.role === 'ROLE_PRIMARY' || instance.role === 'ROLE_DRAINING') {

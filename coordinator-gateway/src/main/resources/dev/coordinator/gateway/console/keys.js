@@ -8,9 +8,9 @@ const KEYS = [
   ['/', 'Search the pools.'],
   ['↑ ↓ PgUp PgDn Home End', 'Move in the list of pools.'],
   ['Enter', 'Open the selected pool.'],
-  ['s, r', 'Sort the list by problem, name, remaining lease or last change; reverse the order.'],
+  ['s, r', 'Sort the list by urgency, name, remaining lease or last change; reverse the order.'],
   ['Esc', 'Return to the list; in the list, clear the search.'],
-  ['p, c', 'Show the pools; show the cluster.'],
+  ['o, p, h, c', 'Show the overview, the pools, the hosts or the cluster.'],
   ['t', 'Change the theme: system, light or dark.'],
   ['?', 'Show this help.'],
 ];

@@ -1,322 +1,241 @@
-/** Page with the list of pools: problems first, with a search. */
+/** Page with the list of pools. The node searches and sorts them; the URL contains the filters. */
 
-import { agedPool } from './extrapolation.js';
-import { fill, h, printable, setAttribute, setText } from './dom.js';
-import { countdown } from './durations.js';
-import { summary } from './pool-text.js';
-import { MAX_POOLS } from './pools-feed.js';
-import { toPool } from './route.js';
-import { VirtualRows } from './virtual-rows.js';
-import { count, severityClass } from './format.js';
+/** @import {Context, Page, Pool, Search} from './types.js' */
 
-/** Sort orders; equal entries are sorted by name. Same as in `coordctl top`. */
-const ORDERS = {
-  trouble: { words: 'problem', key: (entry) => summary(entry.pool)[0].rank },
-  name: { words: 'name', key: () => 0 },
-  lease: {
-    words: 'remaining lease',
-    key: (entry) => (entry.pool.primary ? entry.at + Number(entry.pool.leaseRemainingMs) : Infinity),
-  },
-  change: {
-    words: 'last change',
-    key: (entry) => -(entry.pool.lastChange ? Date.parse(entry.pool.lastChange.time) : 0),
-  },
-};
+import { get } from './api.js';
+import { delay } from './backoff.js';
+import { h } from './dom.js';
+import { Feed } from './feed.js';
+import { choice, counted, empty, number, searchField } from './parts.js';
+import { conditionName, countOf, poolTable } from './pool-table.js';
+import { toPage } from './route.js';
 
-const COLUMNS = [
-  ['pool', 'Pool', 'name'],
-  ['trouble', 'Problem', 'trouble'],
-  ['primary', 'Primary', null],
-  ['epoch', 'Epoch', null],
-  ['lease', 'Lease', 'lease'],
-  ['live', 'Live', null],
-  ['successors', 'Successors', null],
-  ['change', 'Last change', 'change'],
+const PAGE = 50;
+const PAUSE_MS = 2_000;
+const SLOW_MS = 150;
+const PATIENCE_MS = 30_000;
+
+/** @type {Record<string, string>} */
+const ORDERS = { urgency: 'UNSPECIFIED', name: 'NAME', lease: 'LEASE', change: 'CHANGE' };
+
+/** @type {[string, string][]} */
+const STATES = [
+  ['', 'All'],
+  ['attention', 'Needs attention'],
+  ['no_primary', 'No primary'],
+  ['overdue', 'Overdue'],
+  ['no_successor', 'No successor'],
+  ['paused', 'Paused'],
+  ['flapping', 'Flapping'],
+  ['healthy', 'Healthy'],
+  ['idle', 'Idle'],
 ];
 
+/** @implements {Page} */
 export class ListView {
-  element;
+  title = 'Pools';
+  source;
+  #context;
   #feed;
-  #node;
-  #order = 'trouble';
-  #reversed = false;
-  #filter = '';
-  #rows = [];
-  #selected = '';
-  #list;
-  #search;
-  #summary;
-  #grid;
-  #heads;
+  #filters;
+  #remember;
+  /** @type {string[]} Tokens of the pages after the first, up to the one that is shown. */
+  #tokens = [];
+  /** @type {Search | null} The first pools by name, while the first search is running. */
+  #first = null;
 
-  /** @param feed the pools @param node the node that responds, and its wall clock */
-  constructor(feed, node) {
-    this.#feed = feed;
-    this.#node = node;
-    this.#search = h('input', {
-      id: 'search',
-      type: 'search',
-      placeholder: 'Pool or primary',
-      'aria-label': 'Search pools by name or primary',
-      autocomplete: 'off',
-      spellcheck: 'false',
-      oninput: () => this.#filterBy(),
-      onkeydown: (event) => this.#searchKey(event),
-    });
-    this.#summary = h('p', { id: 'summary', class: 'summary' });
-    this.#heads = COLUMNS.map(([name, heading, order]) => this.#head(name, heading, order));
-    this.#grid = h(
-      'div',
-      {
-        class: 'grid',
-        role: 'grid',
-        tabindex: '0',
-        'aria-label': 'Pools',
-        'aria-describedby': 'summary',
-        onkeydown: (event) => this.#key(event),
-      },
-      h('div', { class: 'head row', role: 'row', 'aria-rowindex': '1' }, this.#heads),
-    );
-    this.element = h(
-      'section',
-      { class: 'list', 'aria-labelledby': 'list-title' },
-      h('div', { class: 'bar' }, h('h1', { id: 'list-title' }, 'Pools'), this.#search, this.#summary),
-      this.#grid,
-    );
-    this.#list = new VirtualRows(
-      this.#grid,
-      () => this.#makeRow(),
-      (row, entry, index) => this.#showRow(row, entry, index),
-    );
+  /**
+   * @param {Context} context
+   * @param {URLSearchParams} parameters
+   * @param {(hash: string) => void} remember receives the link to the list when its filters change
+   */
+  constructor(context, parameters, remember) {
+    /** @type {(name: string, allowed: string[]) => string} */
+    const oneOf = (name, allowed) => allowed.find((each) => each === parameters.get(name)) ?? '';
+    this.#context = context;
+    this.#remember = remember;
+    this.#filters = {
+      q: parameters.get('q') ?? '',
+      label: parameters.get('label') ?? '',
+      state: oneOf('state', STATES.map(([state]) => state)),
+      order: oneOf('order', Object.keys(ORDERS)),
+      reversed: oneOf('reversed', ['yes']),
+    };
+    /** @type {Feed<Search>} */
+    this.#feed = new Feed((consistency, signal) => this.#search(consistency, signal), PAUSE_MS, context);
+    this.source = this.#feed.source;
   }
 
-  get title() {
-    return 'Pools';
+  /** @param {AbortSignal} signal */
+  run(signal) {
+    this.#remember(toPage('pools', this.#filters));
+    this.#feed.run(signal);
+    this.#showFirstPools(signal);
   }
 
-  get source() {
-    return this.#feed.source;
+  /**
+   * @param {string} consistency
+   * @param {AbortSignal} signal
+   */
+  #search(consistency, signal) {
+    const { q, label, state, order, reversed } = this.#filters;
+    const request = {
+      query: q,
+      label,
+      condition: conditionName(state),
+      order: `POOL_ORDER_${ORDERS[order || 'urgency']}`,
+      reversed: reversed !== '',
+      page_size: PAGE,
+      page_token: this.#tokens.at(-1),
+      consistency,
+    };
+    return get('pools:search', request, { signal, patience: PATIENCE_MS });
   }
 
-  shown() {
-    this.#list.measure();
+  /**
+   * A search visits all pools. If that takes a while, the first ones by name are shown until it ends.
+   *
+   * @param {AbortSignal} signal
+   */
+  async #showFirstPools(signal) {
+    await delay(SLOW_MS, signal);
+    if (this.#feed.data === null && !this.source.isStale && Object.values(this.#filters).join('') === '') {
+      try {
+        /** @type {{pools: Pool[]}} */
+        const { pools } = await get('pools', { page_size: PAGE, consistency: 'CONSISTENCY_STALE' }, { signal });
+        const found = pools.map((pool) => ({ pool: { ...pool, lastChange: undefined }, terms: [] }));
+        this.#first = found.length > 0 ? { pools: found, nextPageToken: '', counts: [], wallTimeMs: '0' } : null;
+        this.#context.redraw();
+      } catch {
+        // The search reports the failure.
+      }
+    }
   }
 
-  focusSearch() {
-    this.#search.focus();
-    this.#search.select();
+  poolChanged() {
+    this.#feed.poke();
   }
 
-  focus() {
-    this.#grid.focus({ preventScroll: true });
+  /** @param {Record<string, string>} change */
+  #filter(change) {
+    Object.assign(this.#filters, change);
+    history.replaceState(null, '', toPage('pools', this.#filters));
+    this.#remember(location.hash);
+    this.#turn([]);
   }
 
-  /** Selects the next sort order. */
+  /** @param {string[]} tokens */
+  #turn(tokens) {
+    this.#tokens = tokens;
+    this.#feed.restart();
+    this.#context.redraw();
+  }
+
+  get #order() {
+    return this.#filters.order || 'urgency';
+  }
+
   nextOrder() {
     const names = Object.keys(ORDERS);
-    this.#orderBy(names[(names.indexOf(this.#order) + 1) % names.length]);
+    this.#filter({ order: names[(names.indexOf(this.#order) + 1) % names.length], reversed: '' });
   }
 
   reverse() {
-    this.#reversed = !this.#reversed;
-    this.changed();
+    this.#filter({ reversed: this.#filters.reversed ? '' : 'yes' });
   }
 
-  #orderBy(name) {
-    this.#reversed = this.#order === name && !this.#reversed;
-    this.#order = name;
-    this.changed();
-  }
-
-  #head(name, heading, order) {
-    const cell = h('div', { class: `cell ${name}`, role: 'columnheader' });
-    if (order) {
-      cell.dataset.order = order;
-      cell.append(h('button', { type: 'button', tabindex: '-1', onclick: () => this.#orderBy(order) }, heading));
-    } else {
-      cell.append(heading);
-    }
-    return cell;
-  }
-
-  #filterBy() {
-    this.#filter = this.#search.value.trim().toLowerCase();
-    this.changed();
-  }
-
-  /** Clears the search; returns false if it was empty. */
   clearSearch() {
-    const had = this.#search.value !== '';
-    this.#search.value = '';
-    this.#filterBy();
-    return had;
+    /** @type {HTMLInputElement} */ (document.getElementById('search')).value = '';
+    this.#filter({ q: '' });
   }
 
-  #searchKey(event) {
-    if (event.key === 'Enter' || event.key === 'ArrowDown') {
-      event.preventDefault();
-      this.focus();
-    } else if (event.key === 'Escape') {
-      event.preventDefault();
-      this.clearSearch();
-      this.focus();
-    }
-  }
-
+  /** @param {KeyboardEvent} event */
   #key(event) {
-    const at = this.#index();
-    const last = this.#rows.length - 1;
-    const page = this.#list.fitting - 1;
-    const to = {
-      ArrowDown: at + 1,
-      ArrowUp: at - 1,
-      PageDown: at + page,
-      PageUp: at - page,
-      Home: 0,
-      End: last,
-    }[event.key];
-    if (event.key === 'Enter' && this.#rows[at] && event.target === this.#grid) {
-      location.hash = toPool(this.#rows[at].name);
-    } else if (to !== undefined && last >= 0 && !event.ctrlKey && !event.metaKey && !event.altKey) {
+    const links = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('#pools tbody a'))];
+    const at = links.findIndex((link) => link === event.target);
+    /** @type {Record<string, number>} */
+    const steps = { ArrowDown: 1, ArrowUp: -1, PageDown: 10, PageUp: -10, Home: -PAGE, End: PAGE };
+    const isTyping = event.target instanceof HTMLInputElement;
+    if (event.ctrlKey || event.metaKey || event.altKey) {
+      return;
+    }
+    if (isTyping && ['Enter', 'ArrowDown', 'Escape'].includes(event.key)) {
       event.preventDefault();
-      this.#selected = this.#rows[Math.max(0, Math.min(last, to))].name;
-      this.#list.reveal(this.#index());
+      if (event.key === 'Escape' && event.target === document.getElementById('search')) {
+        this.clearSearch();
+      }
+      document.getElementById('pools')?.focus({ preventScroll: true });
+    } else if (!isTyping && event.key in steps && links.length > 0) {
+      event.preventDefault();
+      links[Math.max(0, Math.min(links.length - 1, at + steps[event.key]))].focus();
+    } else if (event.key === 'Enter' && event.target === document.getElementById('pools') && !this.#feed.isOutdated) {
+      links[0]?.click();
     }
   }
 
-  #index() {
-    return Math.max(
-      0,
-      this.#rows.findIndex((entry) => entry.name === this.#selected),
+  render() {
+    const found = this.#feed.data;
+    const shown = found ?? this.#first;
+    const { q, label, state } = this.#filters;
+    return h(
+      'article',
+      { class: 'list', onkeydown: (/** @type {KeyboardEvent} */ event) => this.#key(event) },
+      h(
+        'header',
+        { class: 'page-head' },
+        h('h1', { tabindex: '-1' }, 'Pools'),
+        h(
+          'div',
+          { class: 'fields', role: 'search' },
+          searchField('search', 'Search pool or primary', q, (value) => this.#filter({ q: value })),
+          searchField('label', 'Label, such as zone=a', label, (value) => this.#filter({ label: value })),
+        ),
+      ),
+      choice(
+        'State',
+        STATES.map(([value, text]) => [value, [text, ' ', h('small', {}, found ? number(countOf(found, value)) : '')]]),
+        state,
+        (value) => this.#filter({ state: value }),
+      ),
+      h(
+        'div',
+        { id: 'results', class: 'card flush', 'aria-busy': String(found === null || this.#feed.isOutdated) },
+        shown && poolTable(shown, found ? this.#feed.age : 0, (text, order, name) => this.#heading(text, order, name)),
+        found?.pools.length === 0 &&
+          empty(q || label || state || this.#tokens.length > 0 ? 'No pool matches.' : 'There are no pools yet. The first check-in creates one.'),
+        this.#footer(found),
+      ),
     );
   }
 
-  /** Filters and sorts the list again after a change. */
-  changed() {
-    const { key } = ORDERS[this.#order];
-    const sign = this.#reversed ? -1 : 1;
-    this.#rows = [...this.#feed.pools.values()]
-      .filter((entry) => this.#matches(entry))
-      .map((entry) => ({ entry, key: key(entry) }))
-      .sort((one, other) => sign * (compare(one.key, other.key) || (one.entry.name < other.entry.name ? -1 : 1)))
-      .map(({ entry }) => entry);
-    if (!this.#rows.some((entry) => entry.name === this.#selected)) {
-      this.#selected = this.#rows.length > 0 ? this.#rows[0].name : '';
-    }
-    setAttribute(this.#grid, 'aria-rowcount', this.#rows.length + 1);
-    this.#summarize();
-    this.#showOrder();
-    this.#list.set(this.#rows);
-  }
-
-  #matches({ pool }) {
-    return (
-      this.#filter === '' ||
-      pool.name.toLowerCase().includes(this.#filter) ||
-      Boolean(pool.primary && pool.primary.instanceId.toLowerCase().includes(this.#filter))
+  /** @type {(text: string, order: string, name: string) => HTMLElement} */
+  #heading = (text, order, name) => {
+    const isSorted = this.#order === order;
+    const onclick = () => (isSorted ? this.reverse() : this.#filter({ order, reversed: '' }));
+    return h(
+      'th',
+      { scope: 'col', class: name, 'aria-sort': isSorted && (this.#filters.reversed ? 'descending' : 'ascending') },
+      h('button', { type: 'button', onclick }, text),
     );
-  }
+  };
 
-  /** "1200 pools by problem: 1 no primary, 3 draining, 1196 held." */
-  #summarize() {
-    const kinds = new Map();
-    this.#rows
-      .map(({ pool }) => summary(pool)[0])
-      .sort((one, other) => compare(one.rank, other.rank))
-      .forEach((worst) => kinds.set(worst.title, { severity: worst.severity, number: 1 + (kinds.get(worst.title)?.number || 0) }));
-    const read = (this.#feed.more ? `the first ` : '') + count(this.#feed.pools.size, 'pool');
-    const which = this.#filter === '' ? read : `${this.#rows.length} of ${read} with “${this.#filter}”`;
-    const order = ORDERS[this.#order].words + (this.#reversed ? ', reversed' : '');
-    const text = `${which} by ${order}`;
-    const all = [text + (kinds.size > 0 ? ': ' : '')];
-    kinds.forEach(({ severity, number }, title) => {
-      all.push(all.length > 1 ? ', ' : '', h('span', { class: severityClass(severity) }, `${number} ${title}`));
-    });
-    if (this.#feed.source.at === null && this.#rows.length === 0) {
-      fill(this.#summary, '');
-    } else if (this.#feed.pools.size === 0) {
-      fill(this.#summary, 'There are no pools yet. The first check-in creates one.');
-    } else {
-      fill(this.#summary, all, this.#feed.more ? `. Only the first ${MAX_POOLS} pools are shown.` : '.');
-    }
-  }
-
-  #showOrder() {
-    this.#heads.forEach((head) => {
-      const isSortColumn = head.dataset.order === this.#order;
-      setAttribute(head, 'aria-sort', isSortColumn ? (this.#reversed ? 'descending' : 'ascending') : null);
-    });
-  }
-
-  /** Updates the countdowns. */
-  tick() {
-    this.#list.refresh();
-  }
-
-  #makeRow() {
-    const cells = COLUMNS.map(([name]) =>
-      name === 'pool'
-        ? h('div', { class: 'cell pool', role: 'rowheader' }, h('a', { tabindex: '-1' }))
-        : h('div', { class: `cell ${name}`, role: 'gridcell' }),
+  /** @param {Search | null} found */
+  #footer(found) {
+    const before = this.#tokens.length * PAGE;
+    const total = found ? countOf(found, this.#filters.state) : 0;
+    const range = found && total > PAGE ? `${number(before + 1)}–${number(before + found.pools.length)} of ` : '';
+    const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
+    /** @type {(id: string, text: string, tokens: string[], isPossible: boolean) => HTMLElement} */
+    const turn = (id, text, tokens, isPossible) =>
+      h('button', { id, type: 'button', 'aria-disabled': String(!isPossible), onclick: () => isPossible && this.#turn(tokens) }, text);
+    return h(
+      'div',
+      { id: 'pages', class: 'pages' },
+      h('p', { id: 'summary' }, found ? `${range}${counted(total, 'pool')}, by ${this.#order}` : 'Searching all pools…'),
+      (total > PAGE || before > 0) && [
+        turn('previous', 'Previous', this.#tokens.slice(0, -1), before > 0),
+        turn('next', 'Next', [...this.#tokens, next], next !== ''),
+      ],
     );
-    return h('div', { class: 'row', role: 'row', onclick: (event) => this.#click(event) }, cells);
-  }
-
-  #click(event) {
-    const row = event.currentTarget;
-    this.#selected = row.dataset.name;
-    if (!(event.target instanceof HTMLAnchorElement) && String(getSelection()) === '') {
-      location.hash = toPool(row.dataset.name);
-    }
-  }
-
-  #showRow(row, entry, index) {
-    const source = this.#feed.source;
-    const pool = agedPool(entry.pool, source.since(entry.at));
-    const isSelected = entry.name === this.#selected;
-    row.dataset.name = entry.name;
-    setAttribute(row, 'id', `row-${index}`);
-    setAttribute(row, 'aria-rowindex', index + 2);
-    setAttribute(row, 'aria-selected', isSelected ? 'true' : null);
-    if (isSelected) {
-      setAttribute(this.#grid, 'aria-activedescendant', row.id);
-    }
-    const [name, trouble, primary, epoch, lease, live, successors, change] = row.children;
-    setAttribute(name.firstChild, 'href', toPool(entry.name));
-    setText(name.firstChild, entry.name);
-    setAttribute(name.firstChild, 'title', printable(entry.name));
-    const found = summary(pool);
-    setText(trouble, found.map((finding) => finding.title).join('; '));
-    setAttribute(trouble, 'title', printable(pool.findings.map((finding) => finding.text).join('; ')));
-    setAttribute(trouble, 'class', `cell trouble ${severityClass(found[0].severity)}`);
-    setText(primary, pool.primary ? pool.primary.instanceId : '–');
-    setText(epoch, pool.primary ? pool.primary.epoch : '–');
-    setText(lease, pool.primary ? countdown(pool.leaseRemainingMs) : '–');
-    setText(live, `${pool.live} of ${pool.instances}`);
-    setText(successors, pool.successors);
-    const isIdle = found.some((finding) => finding.check === 'idle');
-    setAttribute(successors, 'class', `cell successors ${pool.successors === 0 && !isIdle ? 'doubtful' : ''}`);
-    setText(change, this.#changedAgo(pool));
-  }
-
-  /** Compares two times of the node's own wall clock. */
-  #changedAgo(pool) {
-    const time = pool.lastChange ? Date.parse(pool.lastChange.time) : NaN;
-    const now = this.#node.now();
-    return Number.isNaN(time) || now === 0 ? '–' : `${roughAgo(now - time)} ago`;
   }
 }
-
-function roughAgo(millis) {
-  const seconds = Math.max(0, Math.floor(millis / 1000));
-  if (seconds < 60) {
-    return `${seconds}s`;
-  }
-  if (seconds < 3600) {
-    return `${Math.floor(seconds / 60)}m`;
-  }
-  return seconds < 86_400 ? `${Math.floor(seconds / 3600)}h` : `${Math.floor(seconds / 86_400)}d`;
-}
-
-/** Two infinite values are equal. */
-const compare = (one, other) => (one === other ? 0 : one - other);

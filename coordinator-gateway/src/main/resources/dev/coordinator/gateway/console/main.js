@@ -1,41 +1,59 @@
-/** Main module: connects data, views and keyboard shortcuts. */
+/** Main module: connects data, pages and keyboard shortcuts. */
 
-import { Actions } from './actions.js';
+/** @import {Change, Cluster, Context, Page} from './types.js' */
+
 import { announce } from './announce.js';
-import { ClusterFeed } from './cluster-feed.js';
+import { get } from './api.js';
 import { ClusterView } from './cluster-view.js';
-import { setAttribute, setText } from './dom.js';
+import { patch, setAttribute, setText } from './dom.js';
+import { Feed } from './feed.js';
+import { HostDrain } from './host-drain.js';
+import { HostsView } from './hosts-view.js';
 import { listen, showHelp } from './keys.js';
 import { ListView } from './list-view.js';
-import { PoolFeed } from './pool-feed.js';
+import { LiveChanges } from './live.js';
+import { OverviewView } from './overview-view.js';
 import { PoolView } from './pool-view.js';
-import { PoolsFeed } from './pools-feed.js';
 import { THEMES, applyTheme, setTheme, theme } from './preferences.js';
-import { TO_CLUSTER, TO_POOLS, parse } from './route.js';
+import { parse, toPage } from './route.js';
 import { isTokenWanted, onSession, signOut, token } from './session.js';
 import { askToSignIn } from './sign-in.js';
 
 const TICK_MS = 1_000;
-const MIN_REDRAW_MS = 100;
+const MIN_REDRAW_MS = 30;
+const CLUSTER_PAUSE_MS = 2_000;
 
-const find = (id) => document.getElementById(id);
+/** @param {string} id */
+const find = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** @type {(consistency: string, signal: AbortSignal) => Promise<Cluster>} */
+async function readCluster(_, signal) {
+  const status = await get('cluster/status', {}, { signal });
+  return { status, activity: await get('cluster/activity', {}, { signal }) };
+}
+
+/** @implements {Context} */
 class Console {
-  #offered = document.documentElement.dataset.actions === 'on';
-  #cluster = new ClusterFeed(() => this.#scheduleRedraw());
-  #pools = new PoolsFeed(
-    this.#cluster,
-    () => this.#scheduleRedraw(),
+  offersActions = document.documentElement.dataset.actions === 'on';
+  redraw = () => this.#scheduleRedraw();
+  signIn = () => askToSignIn(() => this.#restart());
+  /** @type {Feed<Cluster>} */
+  cluster = new Feed(readCluster, CLUSTER_PAUSE_MS, this);
+  #live = new LiveChanges(
+    () => this.cluster.data?.activity.cursor ?? '',
     (change) => this.#poolChanged(change),
   );
-  #actions = new Actions(this.#offered, () => this.#signIn());
-  #listView = new ListView(this.#pools, this.#cluster);
-  #clusterView = new ClusterView(this.#cluster);
-  #view = null;
-  #pool = null;
+  /** It continues while other pages are shown. */
+  #drain = new HostDrain(this);
+  /** @type {Page} */
+  #page = this.#createPage();
+  /** @type {AbortController | null} */
   #connection = null;
-  #poolConnection = null;
-  #scheduled = false;
+  #pageConnection = new AbortController();
+  /** The list with the filters that it had last. */
+  #listHash = toPage('pools');
+  #isScheduled = false;
+  /** @type {boolean | null} */
   #wasStale = null;
   /** No token was entered and the node requires one: the page asks for it and sends no requests until then. */
   #isLocked = false;
@@ -45,29 +63,48 @@ class Console {
     addEventListener('hashchange', () => this.#route());
     document.addEventListener('visibilitychange', () => this.#resume());
     onSession(() => this.#restart());
-    find('account').addEventListener('click', () => (token() ? this.#signOut() : this.#signIn()));
-    find('theme').addEventListener('click', () => this.#nextTheme());
-    find('help').addEventListener('click', () => this.#help());
-    find('skip').addEventListener('click', (event) => {
+    find('account').onclick = () => (token() ? this.#signOut() : this.signIn());
+    find('theme').onclick = () => this.#nextTheme();
+    find('help').onclick = () => this.#help();
+    find('skip').onclick = (event) => {
       event.preventDefault();
       find('main').focus();
-    });
-    find('stale-sign-in').addEventListener('click', () => this.#signIn());
-    find('sign-in-button').addEventListener('click', () => this.#signIn());
+    };
+    find('stale-sign-in').onclick = this.signIn;
+    find('sign-in-button').onclick = this.signIn;
     listen({
       '/': () => this.#search(),
       '?': () => this.#help(),
-      s: () => this.#inList(() => this.#listView.nextOrder()),
-      r: () => this.#inList(() => this.#listView.reverse()),
-      p: () => this.#go(TO_POOLS),
-      c: () => this.#go(TO_CLUSTER),
+      s: () => this.#page instanceof ListView && this.#page.nextOrder(),
+      r: () => this.#page instanceof ListView && this.#page.reverse(),
+      o: () => location.assign(toPage('')),
+      p: () => location.assign(toPage('pools')),
+      h: () => location.assign(toPage('hosts')),
+      c: () => location.assign(toPage('cluster')),
       t: () => this.#nextTheme(),
-      Escape: () => this.#back(),
+      Escape: () => (this.#page instanceof ListView ? this.#page.clearSearch() : location.assign(this.#listHash)),
     });
     this.#showTheme();
-    this.#route();
+    this.#showPage();
     this.#resume();
     setInterval(() => this.#tick(), TICK_MS);
+  }
+
+  /** @returns {Page} */
+  #createPage() {
+    const { view, pool, parameters } = parse(location.hash);
+    switch (view) {
+      case 'pool':
+        return new PoolView(this, pool);
+      case 'pools':
+        return new ListView(this, parameters, (hash) => (this.#listHash = hash));
+      case 'hosts':
+        return new HostsView(this, parameters, this.#drain);
+      case 'cluster':
+        return new ClusterView(this);
+      default:
+        return new OverviewView(this);
+    }
   }
 
   /** Requests data only while the tab is visible. */
@@ -76,17 +113,19 @@ class Console {
       this.#suspend('paused while the page was hidden');
     } else if (this.#connection === null && !this.#isLocked) {
       this.#connection = new AbortController();
-      this.#cluster.run(this.#connection.signal);
-      this.#pools.run(this.#connection.signal);
+      this.cluster.run(this.#connection.signal);
+      this.#live.run(this.#connection.signal);
       this.#follow();
     }
   }
 
+  /** @param {string} why */
   #suspend(why) {
     if (this.#connection !== null) {
       this.#connection.abort();
       this.#connection = null;
-      [this.#pools, this.#cluster, this.#pool].forEach((feed) => feed && feed.source.stop(why));
+      this.cluster.source.stop(why);
+      this.#page.source.stop(why);
     }
   }
 
@@ -95,115 +134,106 @@ class Console {
     this.#suspend('reconnecting');
     this.#isLocked = false;
     this.#resume();
-    this.#changed();
+    this.#draw();
   }
 
   #follow() {
-    if (this.#poolConnection !== null) {
-      this.#poolConnection.abort();
-      this.#poolConnection = null;
-    }
-    if (this.#pool !== null && this.#connection !== null) {
-      const connection = new AbortController();
-      this.#connection.signal.addEventListener('abort', () => connection.abort(), { once: true });
-      this.#poolConnection = connection;
-      this.#pool.run(connection.signal);
+    this.#pageConnection.abort();
+    this.#pageConnection = new AbortController();
+    if (this.#connection !== null) {
+      this.#page.run(AbortSignal.any([this.#connection.signal, this.#pageConnection.signal]));
     }
   }
 
   #route() {
-    const route = parse(location.hash);
-    const before = this.#view;
-    this.#pool = null;
-    if (route.view === 'pool') {
-      this.#pool = new PoolFeed(route.pool, this.#cluster, () => this.#scheduleRedraw());
-      this.#view = new PoolView(this.#pool, this.#actions);
-    } else {
-      this.#view = route.view === 'cluster' ? this.#clusterView : this.#listView;
-    }
-    this.#pools.setPeriodic(this.#view === this.#listView);
-    this.#cluster.setOpen(this.#view === this.#clusterView);
+    this.#page = this.#createPage();
     this.#follow();
-    find('main').replaceChildren(this.#view.element);
-    setAttribute(find('to-pools'), 'aria-current', route.view === 'cluster' ? null : 'page');
-    setAttribute(find('to-cluster'), 'aria-current', route.view === 'cluster' ? 'page' : null);
-    document.title = `${this.#view.title} – Coordinator`;
-    this.#wasStale = null;
-    this.#changed();
-    if (this.#view === this.#listView) {
-      this.#listView.shown();
-    }
-    if (before !== null) {
-      this.#view.focus();
-    }
+    this.#showPage();
+    scrollTo(0, 0);
+    find('main').querySelector('h1')?.focus({ preventScroll: true });
   }
 
+  #showPage() {
+    const section = parse(location.hash).view.replace(/^pool$/, 'pools');
+    for (const link of document.querySelectorAll('.top nav a')) {
+      setAttribute(link, 'aria-current', link.id === `to-${section}` ? 'page' : null);
+    }
+    this.#wasStale = null;
+    find('main').replaceChildren();
+    this.#draw();
+  }
+
+  /** @param {Change | null} change */
   #poolChanged(change) {
-    if (this.#pool !== null && change.pool === this.#pool.name) {
-      this.#pool.poke();
-      this.#view.poolChanged(change);
-      const end = this.#actions.poolChanged(change);
-      if (end) {
-        this.#view.notice(end);
-      }
+    if (change !== null) {
+      this.#page.poolChanged(change);
+    } else {
+      this.redraw();
     }
   }
 
   #scheduleRedraw() {
-    if (!this.#scheduled) {
-      this.#scheduled = true;
+    if (!this.#isScheduled) {
+      this.#isScheduled = true;
       setTimeout(() => {
-        this.#scheduled = false;
-        this.#changed();
+        this.#isScheduled = false;
+        this.#draw();
       }, MIN_REDRAW_MS);
     }
   }
 
-  #changed() {
-    if (this.#view !== null) {
-      this.#view.changed();
-    }
-    this.#showSource();
-  }
-
   #tick() {
-    if (this.#connection !== null && this.#pools.source.hasSlept()) {
+    if (this.#connection !== null && this.cluster.source.hasSlept()) {
       this.#restart();
     }
-    this.#view.tick();
+    if (!document.hidden) {
+      this.#draw();
+    }
+  }
+
+  #draw() {
+    const main = find('main');
+    const focused = document.activeElement;
+    const hadFocus = main.contains(focused);
+    patch(main, this.#page.render());
+    if (hadFocus && focused instanceof HTMLElement && document.activeElement !== focused) {
+      (focused.isConnected ? focused : main.querySelector('h1'))?.focus({ preventScroll: true });
+    }
+    const name = this.cluster.data?.status.clusterName ?? '';
+    setText(find('cluster-name'), name);
+    const title = [...new Set([this.#page.title, name, 'Coordinator'])].filter(Boolean).join(' – ');
+    if (document.title !== title) {
+      document.title = title;
+    }
     this.#showSource();
   }
 
   /** Shows how current the data is, and announces it when that changes. */
   #showSource() {
-    const source = this.#view.source;
+    const source = this.#page.source;
     if (!this.#isLocked && !token() && source.at === null && source.wantsToken) {
       this.#isLocked = true;
       this.#suspend('signed out');
     }
+    const wantsToken = this.#isLocked || this.cluster.source.wantsToken;
+    const isUnread = source.at === null && !source.isStale;
+    const liveness = source.isStale ? 'STALE' : isUnread ? 'Loading' : this.#live.isWatching ? 'Live' : 'Polling';
     find('sign-in').hidden = !this.#isLocked;
     find('main').hidden = this.#isLocked;
-    const status = this.#cluster.status;
-    const isUnread = source.at === null && !source.isStale;
-    const liveness = source.isStale ? 'STALE' : isUnread ? 'Loading' : this.#pools.watching ? 'Live' : 'Polling';
-    const words = this.#isLocked ? '' : liveness;
-    setText(find('cluster-name'), status ? status.clusterId : '');
-    setText(find('liveness'), words);
-    setAttribute(find('liveness'), 'class', source.isStale ? 'bad' : words === 'Live' ? 'good' : 'plain');
-    setText(find('freshness'), source.isStale ? '' : source.sentence());
+    find('main').classList.toggle('outdated', source.isStale);
+    find('liveness').hidden = this.#isLocked;
+    setText(find('liveness'), liveness);
+    setAttribute(find('liveness'), 'class', liveness.toLowerCase());
+    setAttribute(find('liveness'), 'title', source.sentence());
     find('stale').hidden = !source.isStale || this.#isLocked;
     setText(find('stale-text'), source.isStale ? `STALE: ${source.sentence()}` : '');
-    find('stale-sign-in').hidden = !this.#cluster.wantsToken;
-    find('account').hidden = !token() && !this.#cluster.wantsToken && !isTokenWanted();
+    find('stale-sign-in').hidden = !wantsToken;
+    find('account').hidden = !token() && !wantsToken && !isTokenWanted();
     setText(find('account'), token() ? 'Sign out' : 'Sign in');
     if (!this.#isLocked && this.#wasStale !== null && this.#wasStale !== source.isStale) {
       announce(source.isStale ? `The data is outdated: ${source.error}` : 'The data is up to date again');
     }
     this.#wasStale = isUnread ? null : source.isStale;
-  }
-
-  #signIn() {
-    askToSignIn(() => this.#restart());
   }
 
   /** Reloads the page, so that data that was read with the token disappears. */
@@ -212,30 +242,13 @@ class Console {
     location.reload();
   }
 
-  #go(hash) {
-    location.hash = hash;
-  }
-
-  #inList(task) {
-    if (this.#view === this.#listView) {
-      task();
-    }
-  }
-
   #search() {
-    if (this.#view !== this.#listView) {
-      history.pushState(null, '', TO_POOLS);
+    if (!document.getElementById('search')) {
+      history.pushState(null, '', toPage('pools'));
       this.#route();
     }
-    this.#listView.focusSearch();
-  }
-
-  #back() {
-    if (this.#view === this.#listView) {
-      this.#listView.clearSearch();
-    } else {
-      this.#go(TO_POOLS);
-    }
+    /** @type {HTMLInputElement} */ (find('search')).focus();
+    /** @type {HTMLInputElement} */ (find('search')).select();
   }
 
   #nextTheme() {
@@ -245,13 +258,14 @@ class Console {
   }
 
   #showTheme() {
-    setText(find('theme'), `Theme: ${theme()}`);
+    setAttribute(find('theme'), 'aria-label', `Theme: ${theme()}`);
+    setAttribute(find('theme'), 'title', `Theme: ${theme()}`);
   }
 
   #help() {
     showHelp(
-      this.#offered
-        ? 'The page of each pool has actions for operators. Each asks for confirmation.'
+      this.offersActions
+        ? 'The pages of pools and hosts have actions for operators. Each asks for confirmation.'
         : 'This console is read-only. Use coordctl for changes, or set http.console to “on” in the configuration.',
     );
   }

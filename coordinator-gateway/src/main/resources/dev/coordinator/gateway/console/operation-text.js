@@ -1,7 +1,6 @@
 /** Text of the result of an operation, as in coordctl. */
 
 import { exact } from './durations.js';
-import { kindOf } from './format.js';
 
 const within = (outlook) => (outlook.withinMs === undefined ? '' : ` for ${exact(Number(outlook.withinMs))}`);
 
@@ -48,25 +47,3 @@ export const RESULTS = {
       ? `${outlook.primary} stays primary of ${pool}.`
       : `No handover is running in ${pool}. ${primary(outlook)}`,
 };
-
-const ENDS = ['GRANTED', 'DRAIN_CALLED_OFF', 'POOL_DELETED', 'POOL_REMOVED'];
-
-/** Follows a switchover to its end, change by change. */
-export class SwitchoverTracker {
-  #pool;
-  #from;
-
-  /** @param {string} logIndex log index of the request */
-  constructor(pool, logIndex) {
-    this.#pool = pool;
-    this.#from = Number(logIndex);
-  }
-
-  /** Returns the result if this change ends the switchover; otherwise null. */
-  end(change) {
-    if (change.pool !== this.#pool || Number(change.logIndex) < this.#from) {
-      return null;
-    }
-    return ENDS.includes(kindOf(change)) ? `${change.text}.` : null;
-  }
-}

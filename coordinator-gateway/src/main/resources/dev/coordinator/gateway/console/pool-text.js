@@ -1,12 +1,15 @@
 /** Text of a pool, as in `coordctl pool`. */
 
-import { exact, rough, roughAtMost } from './durations.js';
-import { count, labels, localTime, stateLabel } from './format.js';
+/** @import {Pool, Settings, Suspension, Tone} from './types.js' */
 
-/** As the API defines it for `Finding.rank`. */
-const RANK_WITHOUT_FINDINGS = 100;
+import { exact, roughAtMost } from './durations.js';
+import { severityClass } from './format.js';
 
-/** Text of a pause or cordon: "by alice@laptop from 10.0.0.5: disk swap; for another 40m". */
+/**
+ * Text of a pause or cordon: "by alice@laptop from 10.0.0.5: disk swap; for another 40m".
+ *
+ * @param {Suspension} value
+ */
 export function suspension(value) {
   const comment = value.comment ? `: ${value.comment}` : '';
   const until =
@@ -14,67 +17,52 @@ export function suspension(value) {
   return `by ${value.actor}${comment}; ${until}`;
 }
 
-/** Findings for lists, the most urgent first; without any the state: "held". */
+/**
+ * Titles of the findings, the most urgent first; without any, "healthy".
+ *
+ * @param {Pool} pool
+ * @returns {{word: string, tone: Tone}[]}
+ */
 export function summary(pool) {
-  const found = pool.findings.filter((finding) => finding.title);
-  return found.length > 0 ? found : [{ title: stateLabel(pool.state), severity: 'SEVERITY_GOOD', rank: RANK_WITHOUT_FINDINGS }];
-}
-
-/** "incarnation 7 at 10.0.0.3:80". */
-export function run(incarnation, address) {
-  const who = String(incarnation) === '0' ? 'a client without incarnation' : `incarnation ${incarnation}`;
-  return address ? `${who} at ${address}` : who;
-}
-
-function dualClaimText(each) {
-  return (
-    `${each.instanceId} (${run(each.incarnation, each.address)}) claimed epoch ${each.epoch} while ` +
-    `${each.holder || 'no instance'} was primary, ${localTime(each.time)}`
-  );
+  const found = pool.findings.filter((each) => each.title);
+  return found.length > 0
+    ? found.map((each) => ({ word: each.title, tone: severityClass(each.severity) }))
+    : [{ word: 'healthy', tone: 'good' }];
 }
 
 /**
- * State of a pool as pairs of a name and a text; omits empty texts.
+ * The lease now. It is good only while the primary renews it on time.
  *
- * @param pool extrapolated to the current time
+ * @param {Pool} pool
+ * @param {number} age milliseconds since the pool was read
+ * @returns {{left: number, fraction: number, tone: Tone}}
  */
-export function facts(pool) {
-  const primary = pool.primary;
-  const all = [
-    ['State', stateLabel(pool.state)],
-    ['Target', pool.target],
-    ...(pool.alarms || []).map((each) => ['Dual claim', dualClaimText(each)]),
-    ['Primary', primary ? primary.instanceId + (primary.confirmed ? '' : ' (has not confirmed yet)') : 'none'],
-    ['Address', primary ? primary.address : ''],
-    ['Labels', primary ? labels(primary.labels) : ''],
-    ['Epoch', primary ? String(primary.epoch) : ''],
-    ['Since', primary ? localTime(primary.since) : ''],
-    ['Lease left', primary ? rough(pool.leaseRemainingMs) : ''],
-    ['Waiting for', pool.designated],
-    ['Next in line', pool.nextInLine.length > 0 ? pool.nextInLine.join(', ') : 'none'],
-    ['Instances', `${count(pool.instances, 'instance')}, ${pool.live} live, ${pool.successors} could take over`],
-  ];
-  return all.filter(([, text]) => text);
+export function lease(pool, age) {
+  const left = Math.max(0, Number(pool.leaseRemainingMs) - age);
+  const isAtRisk = pool.state === 'POOL_STATE_DRAINING' || pool.findings.some((each) => each.check === 'renewal');
+  return { left, fraction: left / Number(pool.settings.leaseTtlMs), tone: isAtRisk ? 'doubtful' : 'good' };
 }
 
-/** All ten settings, with the names of the options that set them. */
+/**
+ * All settings: the option that sets each, its value, and its meaning.
+ *
+ * @param {Settings} set
+ * @returns {[string, string, string][]}
+ */
 export function settings(set) {
-  const spans = [
-    ['check-in-interval', set.checkInIntervalMs],
-    ['lease-ttl', set.leaseTtlMs],
-    ['safety-margin', set.safetyMarginMs],
-    ['retention', set.retentionMs],
-    ['flap-window', set.flapWindowMs],
-    ['drain-timeout', set.drainTimeoutMs],
-    ['hold-down', set.holdDownMs],
-  ].map(([name, millis]) => [name, exact(Number(millis))]);
-  const wait = Number(set.bootstrapWaitMs);
+  /** @param {string} millis */
+  const time = (millis) => exact(Number(millis));
+  const wait = set.bootstrapWaitMs === '0' ? 'no limit' : time(set.bootstrapWaitMs);
   return [
-    ...spans.slice(0, 5),
-    ['min-candidates', String(set.minCandidates)],
-    ['bootstrap-wait', wait === 0 ? '0 (no limit)' : exact(wait)],
-    spans[5],
-    ['failback', set.failback ? 'yes' : 'no'],
-    spans[6],
+    ['check-in-interval', time(set.checkInIntervalMs), 'How often instances check in.'],
+    ['lease-ttl', time(set.leaseTtlMs), 'A silent primary is replaced after this time.'],
+    ['safety-margin', time(set.safetyMarginMs), 'The primary stops this much earlier, in case clocks differ.'],
+    ['drain-timeout', time(set.drainTimeoutMs), 'Time for the primary to stop in a switchover.'],
+    ['failback', set.failback ? 'on' : 'off', 'Whether the lease returns to an instance of higher priority.'],
+    ['hold-down', time(set.holdDownMs), 'How long that instance must have been healthy.'],
+    ['flap-window', time(set.flapWindowMs), 'How long an instance ranks lower after it was lost.'],
+    ['min-candidates', String(set.minCandidates), 'Instances that are needed before the first grant.'],
+    ['bootstrap-wait', wait, 'How long the pool waits for them.'],
+    ['retention', time(set.retentionMs), 'How long a silent instance is remembered.'],
   ];
 }

@@ -1,177 +1,208 @@
-/** Page of one pool: state, instances, failover forecast, history and settings. */
+/** Page of one pool. */
 
-import { agedPool } from './extrapolation.js';
+/** @import {Change, Checkpoints, Context, Page, PoolData} from './types.js' */
+
+import { Actions } from './actions.js';
 import { announce } from './announce.js';
-import { factList, fill, findingList, h, setAttribute, setText, table } from './dom.js';
-import { countdown, roughAtMost } from './durations.js';
-import { kindOf, severityClass } from './format.js';
-import { InstancesView } from './instances-view.js';
-import { facts, settings, summary } from './pool-text.js';
-import { TO_POOLS } from './route.js';
-import { Timeline } from './timeline.js';
+import { ApiError, encodeName, get } from './api.js';
+import { h } from './dom.js';
+import { Feed } from './feed.js';
+import { badge, capitalized, card, changeList, choice, empty, findingList } from './parts.js';
+import { checkpointsCard, forecastCard, instanceTable, jobsCard, primaryCard, ranking, settingsCard } from './pool-cards.js';
+import { summary } from './pool-text.js';
+import { toPage } from './route.js';
+import { lanes, legend, recentStart } from './timeline.js';
 
+const PAUSE_MS = 1_000;
+const CHECKPOINTS_PAUSE_MS = 3_000;
+const MAX_INSTANCES = 1_000;
+const FIRST_INSTANCES = 50;
+const FIRST_CHANGES = 15;
+
+/** @type {[string, string][]} Milliseconds, or a word. */
+const RANGES = [['recent', 'Recent'], ['3600000', '1h'], ['86400000', '24h'], ['all', 'All']];
+
+/** @implements {Page} */
 export class PoolView {
-  element;
+  title;
+  source;
+  #context;
+  #path;
   #feed;
+  #checkpoints;
   #actions;
-  #title;
-  #state = h('p', { class: 'state' });
-  #lease = h('p', { class: 'lease' });
-  #findings = h('div');
-  #buttons = h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' });
-  #notice = h('p', { class: 'notice', role: 'status', hidden: true });
-  #facts = h('section', { 'aria-labelledby': 'facts-title' });
-  #explain = h('section', { class: 'explain', 'aria-labelledby': 'explain-title' });
-  #settings = h('section', { 'aria-labelledby': 'settings-title' });
-  #instances;
-  #timeline = new Timeline();
-  #shownFacts = '';
-  #offered = '';
+  #range = 'recent';
+  /** @type {boolean | null} Unknown until the pool was found. */
+  #mayReadCheckpoints = null;
+  /** @type {Set<string>} Lists that are shown completely. */
+  #expanded = new Set();
 
   /**
-   * @param feed data of the pool
-   * @param actions of an operator; none if the page is read-only
+   * @param {Context} context
+   * @param {string} name
    */
-  constructor(feed, actions) {
-    this.#feed = feed;
-    this.#actions = actions;
-    this.#title = h('h1', { tabindex: '-1' }, feed.name);
-    this.#instances = new InstancesView(feed, (instance) =>
-      actions.ofInstance(feed, instance, (text) => this.notice(text)),
-    );
-    this.element = h(
+  constructor(context, name) {
+    this.title = name;
+    this.#context = context;
+    this.#path = `pools/${encodeName(name)}`;
+    /** @type {Feed<PoolData | null>} */
+    this.#feed = new Feed((consistency, signal) => this.#read(consistency, signal), PAUSE_MS, context);
+    /** @type {Feed<Checkpoints | string | null>} */
+    this.#checkpoints = new Feed((_, signal) => this.#readCheckpoints(signal), CHECKPOINTS_PAUSE_MS, context);
+    this.#actions = new Actions(context, name, this.#feed);
+    this.source = this.#feed.source;
+  }
+
+  /** @param {AbortSignal} signal */
+  run(signal) {
+    this.#feed.run(signal);
+    this.#checkpoints.run(signal);
+  }
+
+  /**
+   * The first request has the consistency. The node has applied at least that state when it responds to the others.
+   *
+   * @param {string} consistency
+   * @param {AbortSignal} signal
+   * @returns {Promise<PoolData | null>} null: the pool doesn't exist, or its name is invalid
+   */
+  async #read(consistency, signal) {
+    const rest = { consistency: 'CONSISTENCY_STALE' };
+    try {
+      const explanation = await get(`${this.#path}:explain`, { consistency }, { signal });
+      const [{ instances }, { changes }, timeline] = await Promise.all([
+        get(`${this.#path}/instances`, { page_size: MAX_INSTANCES, ...rest }, { signal }),
+        get(`${this.#path}/history`, { newest_first: true, ...rest }, { signal }),
+        get(`${this.#path}/timeline`, rest, { signal }),
+      ]);
+      const data = { explanation, instances, changes, timeline };
+      this.#actions.update(data);
+      if (this.#mayReadCheckpoints !== timeline.mayReadCheckpoints) {
+        this.#mayReadCheckpoints = timeline.mayReadCheckpoints;
+        this.#checkpoints.poke();
+      }
+      return data;
+    } catch (failure) {
+      if (failure instanceof ApiError && (failure.reason === 'UNKNOWN_POOL' || failure.status === 400)) {
+        this.#mayReadCheckpoints = null;
+        return null;
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * @param {AbortSignal} signal
+   * @returns {Promise<Checkpoints | string | null>} a text says why there are none
+   */
+  async #readCheckpoints(signal) {
+    if (!this.#mayReadCheckpoints) {
+      return this.#mayReadCheckpoints === null ? null : 'To see them, you need the permission read_checkpoints.';
+    }
+    try {
+      return await get(`${this.#path}/checkpoints`, {}, { signal });
+    } catch (failure) {
+      if (failure instanceof ApiError && !failure.isTemporary) {
+        return `${capitalized(failure.message)}.`;
+      }
+      throw failure;
+    }
+  }
+
+  /** @param {Change} change */
+  poolChanged(change) {
+    if (change.pool === this.title) {
+      announce(change.text);
+      this.#feed.poke();
+      this.#checkpoints.poke();
+    }
+  }
+
+  render() {
+    const data = this.#feed.data;
+    return h(
       'article',
       { class: 'pool' },
-      h('p', { class: 'up' }, h('a', { href: TO_POOLS }, '← Pools')),
-      h('header', {}, this.#title, this.#state, this.#lease, this.#findings, this.#buttons),
-      this.#notice,
+      h(
+        'header',
+        { class: 'page-head' },
+        h(
+          'div',
+          { class: 'title' },
+          h('a', { class: 'up', href: toPage('pools') }, 'Pools'),
+          h('h1', { tabindex: '-1' }, this.title),
+          data && h('p', { class: 'state' }, summary(data.explanation.pool).map(({ tone, word }) => badge(tone, word))),
+        ),
+        data && h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' }, this.#actions.ofPool(data)),
+      ),
+      data ? this.#content(data) : this.source.at !== null && h('div', { class: 'card' }, empty('This pool does not exist.')),
+    );
+  }
+
+  /** @param {PoolData} data */
+  #content(data) {
+    const { explanation, instances, changes } = data;
+    const { pool } = explanation;
+    const age = this.#feed.age;
+    const now = Number(data.timeline.wallTimeMs) + age;
+    const shownInstances = this.#expanded.has('instances') ? MAX_INSTANCES : FIRST_INSTANCES;
+    const shownChanges = changes.slice(0, this.#expanded.has('changes') ? undefined : FIRST_CHANGES);
+    return [
+      this.#actions.render(),
+      findingList(pool.findings),
+      h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),
+      this.#timeline(data, now),
+      card(
+        'instances',
+        'Instances',
+        h('small', {}, `${pool.live} of ${pool.instances} live, ${pool.successors} could take over`),
+        instances.length > 0
+          ? instanceTable(instances, shownInstances, age, (each) => this.#actions.ofInstance(each))
+          : empty('This pool has no instances.'),
+        instances.length > shownInstances && this.#expander('instances', instances.length),
+      ),
       h(
         'div',
-        { class: 'columns' },
-        h('div', { class: 'column' }, this.#instances.element, this.#timeline.element),
-        h('div', { class: 'column side' }, this.#explain, this.#facts, this.#settings),
+        { id: 'columns', class: 'columns' },
+        card(
+          'history',
+          'History',
+          null,
+          changes.length > 0 ? changeList(shownChanges, now, ranking) : empty('This pool has no history yet.'),
+          changes.length > shownChanges.length && this.#expander('changes', changes.length),
+        ),
+        h(
+          'div',
+          { class: 'column' },
+          pool.jobs.length > 0 && jobsCard(pool.jobs, now),
+          this.#checkpoints.data && checkpointsCard(this.#checkpoints.data, pool.jobs, now),
+          settingsCard(pool),
+        ),
       ),
-    );
+    ];
   }
 
-  get title() {
-    return this.#feed.name;
-  }
+  /** @type {(list: string, length: number) => HTMLElement} */
+  #expander = (list, length) => {
+    const onclick = () => {
+      this.#expanded.add(list);
+      this.#context.redraw();
+    };
+    return h('p', {}, h('button', { type: 'button', onclick }, `Show all ${length} ${list}`));
+  };
 
-  get source() {
-    return this.#feed.source;
-  }
-
-  focus() {
-    this.#title.focus({ preventScroll: true });
-  }
-
-  /** Shows the result of an action. */
-  notice(text) {
-    this.#notice.hidden = text === '';
-    setText(this.#notice, text);
-  }
-
-  /** The pool has changed. */
-  poolChanged(change) {
-    announce(change.text);
-  }
-
-  changed() {
-    const { pool, explanation } = this.#feed;
-    this.element.classList.toggle('unknown', pool === null);
-    if (pool === null) {
-      setText(this.#state, this.#feed.isUnknown ? 'This pool does not exist.' : '');
-      setText(this.#lease, '');
-      this.#offered = '';
-      this.#shownFacts = '';
-      [this.#buttons, this.#findings, this.#facts, this.#explain, this.#settings].forEach((part) => fill(part));
-      return;
+  /** @type {(data: PoolData, now: number) => HTMLElement} */
+  #timeline = ({ timeline: { terms }, instances }, now) => {
+    if (terms.length === 0) {
+      return card('timeline', 'Timeline', null, empty('This pool has had no primary yet.'));
     }
-    const keep = this.#focused();
-    this.#offer(pool);
-    this.#report(pool);
-    this.#instances.changed();
-    this.#restore(keep);
-    this.#timeline.changed(this.#feed.changes);
-    fill(this.#settings, h('h2', { id: 'settings-title' }, 'Settings'), factList(settings(pool.settings)));
-    if (explanation) {
-      this.#explainIt(explanation);
-    }
-    this.tick();
-  }
-
-  #report(pool) {
-    const found = summary(pool);
-    setText(this.#state, found.map((finding) => finding.title).join('; '));
-    setAttribute(this.#state, 'class', `state ${severityClass(found[0].severity)}`);
-    fill(this.#findings, findingList(pool.findings));
-  }
-
-  /** Returns the button that has the focus, so that its replacement gets it. */
-  #focused() {
-    const active = document.activeElement;
-    return active && this.element.contains(active) ? active.dataset.action : undefined;
-  }
-
-  #restore(action) {
-    if (action) {
-      const again = [...this.element.querySelectorAll('[data-action]')].find((each) => each.dataset.action === action);
-      (again || this.#title).focus({ preventScroll: true });
-    }
-  }
-
-  /** Replaces the buttons only if they differ: a click on a button that is replaced at that moment would be lost. */
-  #offer(pool) {
-    const offered = `${pool.state === 'POOL_STATE_DRAINING'} ${pool.paused}`;
-    if (offered === this.#offered) {
-      return;
-    }
-    this.#offered = offered;
-    fill(
-      this.#buttons,
-      this.#actions.ofPool(this.#feed, pool, (text) => this.notice(text)),
-    );
-  }
-
-  #explainIt(explanation) {
-    const rows = explanation.candidates.map((each) => [each.instanceId, each.text]);
-    const predictedChanges = (isPlain(explanation.course) ? [] : explanation.course).map((each) => [
-      roughAtMost(Number(each.inMs)),
-      { text: each.change.text, cssClass: severityClass(each.change.severity) },
-    ]);
-    fill(
-      this.#explain,
-      h('h2', { id: 'explain-title' }, 'Failover forecast'),
-      explanation.text.map((each) => h('p', {}, each)),
-      predictedChanges.length > 0 ? table('Expected changes', ['In', 'Change'], predictedChanges) : null,
-      rows.length > 0 ? table('Candidates by rank', ['Candidate', 'Reason'], rows) : null,
-    );
-  }
-
-  /** Updates the countdowns. */
-  tick() {
-    const { pool, source, at } = this.#feed;
-    if (pool === null || at === null) {
-      return;
-    }
-    const now = agedPool(pool, source.since(at));
-    setText(
-      this.#lease,
-      now.primary
-        ? `${now.primary.instanceId} is primary, epoch ${now.primary.epoch}; ` +
-            `${countdown(now.leaseRemainingMs)} of the lease left`
-        : 'There is no primary',
-    );
-    const shown = facts(now);
-    const key = JSON.stringify(shown);
-    if (key !== this.#shownFacts) {
-      this.#shownFacts = key;
-      fill(this.#facts, h('h2', { id: 'facts-title' }, 'State'), factList(shown));
-    }
-    this.#instances.tick();
-  }
+    const recent = recentStart(terms, now);
+    const from = { recent, all: Math.min(recent, Number(terms[0].startMs)) }[this.#range] ?? now - Number(this.#range);
+    /** @param {string} range */
+    const select = (range) => {
+      this.#range = range;
+      this.#context.redraw();
+    };
+    return card('timeline', 'Timeline', [legend(), choice('Range', RANGES, this.#range, select)], lanes(terms, instances, from, now));
+  };
 }
-
-/** Whether the changes that lead to the new primary are only the end of the lease and the choice of an instance. */
-const isPlain = (course) => course.every((each) => ['VACATED', 'DESIGNATED'].includes(kindOf(each.change)));

@@ -1,23 +1,35 @@
-/** Routes of the console: `#/pools`, `#/pools/billing`, `#/cluster`. */
+/** Routes of the console: `#/`, `#/pools?state=paused`, `#/pools/billing`, `#/hosts?by=zone`, `#/cluster`. */
 
-/** Parses the fragment of the URL; an invalid one means the list of pools. */
+/**
+ * Parses the fragment of the URL; an invalid one means the overview.
+ *
+ * @param {string} hash
+ * @returns {{view: string, pool: string, parameters: URLSearchParams}}
+ */
 export function parse(hash) {
-  const parts = hash.replace(/^#\/?/, '').split('/');
-  if (parts[0] === 'cluster') {
-    return { view: 'cluster' };
-  }
-  if (parts[0] === 'pools' && parts.length === 2 && parts[1] !== '') {
+  const [path, ...query] = hash.replace(/^#\/?/, '').split('?');
+  const [first, ...rest] = path.split('/');
+  const parameters = new URLSearchParams(query.join('?'));
+  if (first === 'pools' && rest.join('') !== '') {
     try {
-      return { view: 'pool', pool: decodeURIComponent(parts[1]) };
+      return { view: 'pool', pool: decodeURIComponent(rest.join('/')), parameters };
     } catch {
-      return { view: 'pools' };
+      return { view: 'pools', pool: '', parameters };
     }
   }
-  return { view: 'pools' };
+  return { view: ['pools', 'hosts', 'cluster'].includes(first) ? first : 'overview', pool: '', parameters };
 }
 
-/** Link to a pool. */
-export const toPool = (name) => `#/pools/${encodeURIComponent(name)}`;
+/**
+ * Link to a page.
+ *
+ * @param {string} view
+ * @param {Record<string, string>} parameters empty ones are omitted
+ */
+export function toPage(view, parameters = {}) {
+  const query = String(new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== '')));
+  return `#/${view}${query ? `?${query}` : ''}`;
+}
 
-export const TO_POOLS = '#/pools';
-export const TO_CLUSTER = '#/cluster';
+/** @param {string} name */
+export const toPool = (name) => `#/pools/${encodeURIComponent(name)}`;

@@ -77,7 +77,8 @@ final class ConsoleFilesTest {
         assertThat(FILES)
                 .allSatisfy((name, text) -> assertThat(
                                 text.replace("http://www.w3.org/2000/svg", "").lines())
-                        .noneMatch(line -> line.contains("://") || line.contains("@import") || line.contains("url(")));
+                        .noneMatch(line ->
+                                line.contains("://") || line.matches(".*@import(?! \\{).*") || line.contains("url(")));
     }
 
     @Test

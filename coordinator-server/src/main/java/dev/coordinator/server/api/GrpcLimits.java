@@ -10,6 +10,7 @@ import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -65,6 +66,12 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
             PoolServiceGrpc.getListInstancesMethod().getFullMethodName(),
             PoolServiceGrpc.getGetHistoryMethod().getFullMethodName(),
             PoolServiceGrpc.getExplainMethod().getFullMethodName(),
+            OverviewServiceGrpc.getSearchPoolsMethod().getFullMethodName(),
+            OverviewServiceGrpc.getGetTimelineMethod().getFullMethodName(),
+            OverviewServiceGrpc.getPreviewOperationMethod().getFullMethodName(),
+            OverviewServiceGrpc.getListHostsMethod().getFullMethodName(),
+            OverviewServiceGrpc.getPreviewDrainMethod().getFullMethodName(),
+            OverviewServiceGrpc.getGetActivityMethod().getFullMethodName(),
             ClusterServiceGrpc.getGetMetricsMethod().getFullMethodName());
 
     private static final Attributes.Key<ConnectionUsage> CONNECTION = Attributes.Key.create("connection");

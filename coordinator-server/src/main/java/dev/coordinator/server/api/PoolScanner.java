@@ -26,7 +26,11 @@ final class PoolScanner {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolScanner.class);
 
-    static final int MAX_WAITING = 64;
+    private static final int MAX_WAITING = 64;
+
+    /** One sender leaves room for the others. */
+    static final int MAX_WAITING_OF_A_SENDER = MAX_WAITING / 2;
+
     private static final int POOLS_PER_PAGE = 500;
     private static final int INSTANCES_PER_PAGE = 5_000;
 
@@ -57,7 +61,11 @@ final class PoolScanner {
         boolean isAdmitted;
         boolean starts;
         synchronized (this) {
-            isAdmitted = waiting.size() < MAX_WAITING;
+            isAdmitted = waiting.size() < MAX_WAITING
+                    && waiting.stream()
+                                    .filter(each -> each.caller().quotaKey().equals(caller.quotaKey()))
+                                    .count()
+                            < MAX_WAITING_OF_A_SENDER;
             starts = !isBusy;
             if (isAdmitted) {
                 waiting.add(new Request(caller, visitor, done, failed));

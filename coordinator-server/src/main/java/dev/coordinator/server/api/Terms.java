@@ -1,6 +1,7 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
@@ -52,11 +53,13 @@ final class Terms {
                 .toList();
     }
 
-    /** The first change after the term has its end; a later one may add the last check-in. */
+    /** The first change after the term has its end; a later one may add the last check-in, and the next grant has the cause of the whole move. */
     private static void end(Term.Builder term, Change change, PoolView pool) {
         if (term.getEndMs() == 0) {
             term.setEndMs(Math.max(term.getStartMs(), change.wallMillis() - change.vacantForMillis()))
                     .setEndCause(EnumProtoMapper.cause(change.cause()));
+        } else if (change.kind() == ChangeKind.GRANTED && change.cause() != ChangeCause.NO_SHOW) {
+            term.setEndCause(EnumProtoMapper.cause(change.cause()));
         }
         long lastSeen = change.wallMillis() - change.previousSilentForMillis();
         if (term.getSilentFromMs() == 0

@@ -2,6 +2,7 @@ package dev.coordinator.system.console;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Resources;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +77,11 @@ final class Browser implements AutoCloseable {
         JsonArray arguments = new JsonArray();
         arguments.add("--headless=new");
         arguments.add("--disable-gpu");
+        arguments.add("--disable-background-networking");
+        arguments.add("--disable-component-update");
+        arguments.add("--disable-sync");
+        arguments.add("--no-first-run");
+        arguments.add("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
         arguments.add("--disable-dev-shm-usage");
         arguments.add("--user-data-dir=" + folder.resolve("profile"));
         if ("root".equals(System.getProperty("user.name"))) {
@@ -119,9 +126,15 @@ final class Browser implements AutoCloseable {
 
     /** Sets the size of the window. */
     void resize(int width, int height) throws IOException, InterruptedException {
+        resize(width, height, 1);
+    }
+
+    /** Sets the size of the window, and the pixels of the screen for each of its own. */
+    void resize(int width, int height, int scale) throws IOException, InterruptedException {
         devtools(
                 "Emulation.setDeviceMetricsOverride",
-                "{\"width\":" + width + ",\"height\":" + height + ",\"deviceScaleFactor\":1,\"mobile\":false}");
+                "{\"width\":" + width + ",\"height\":" + height + ",\"deviceScaleFactor\":" + scale
+                        + ",\"mobile\":false}");
     }
 
     /** Sets the system's color scheme: light or dark. */
@@ -235,6 +248,19 @@ final class Browser implements AutoCloseable {
                     + line.getAsJsonObject().get("message").getAsString());
         }
         return lines;
+    }
+
+    /** Violations of the rules of axe-core on the current page, including its best practices. */
+    List<String> accessibilityViolations() throws IOException, InterruptedException {
+        if (!holds("window.axe")) {
+            run(Resources.toString(Resources.getResource("axe.min.js"), StandardCharsets.UTF_8));
+        }
+        return run("""
+                return axe.run(document, { preload: false, resultTypes: ['violations'] }).then((result) =>
+                  result.violations.flatMap((rule) => rule.nodes.map((node) => `${rule.id}: ${node.html} ${node.failureSummary}`)));
+                """).getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsString)
+                .toList();
     }
 
     /** Screenshot as a PNG. */

@@ -87,19 +87,21 @@ final class ConsoleAccessIT {
         browser.go(url + "/#/pools/demo");
         browser.awaitText("#sign-in", "a token");
         assertThat(browser.text("body")).doesNotContain("primary").doesNotContain("STALE");
+        assertThat(browser.accessibilityViolations()).isEmpty();
 
         signIn("#sign-in-button", "an-unknown-token");
         browser.awaitText("dialog .trouble", "token");
         browser.press("\uE00C");
         signIn("#sign-in-button", READER);
-        browser.awaitText(".lease", "a is primary");
+        browser.awaitText(".headline strong", "a");
+        browser.awaitText(".checkpoints", "read_checkpoints");
         browser.awaitText("#liveness", "Live");
         switchOver();
         browser.awaitText("dialog .trouble", "operate");
         browser.press("\uE00C");
         browser.awaitThat("!document.querySelector('dialog')");
         browser.click("#account");
-        browser.awaitThat("!document.getElementById('main').innerText.includes('a is primary')");
+        browser.awaitThat("!document.getElementById('main').innerText.includes('epoch')");
         browser.awaitText("#sign-in", "a token");
 
         signIn("#sign-in-button", OPERATOR);
@@ -123,7 +125,7 @@ final class ConsoleAccessIT {
         browser.click("[data-action=switchOver]");
         browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
         browser.type("dialog input[name=reason]", "new kernel");
-        browser.click("dialog button.primary");
+        browser.click("dialog button.primary:enabled");
     }
 
     private static String hash(String token) throws Exception {

@@ -3,19 +3,17 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import dev.coordinator.system.harness.DevNode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accessibility and layout of the web console: contrast, names, narrow screens and complete texts. */
@@ -23,9 +21,16 @@ final class ConsoleAccessibilityIT {
 
     private static final String LONG = "a-name-that-is-longer-than-any-screen-is-wide/" + "x".repeat(60);
 
-    /** Roles of elements that a user operates. */
-    private static final Set<String> OPERATED =
-            Set.of("button", "link", "textbox", "searchbox", "combobox", "checkbox", "grid");
+    /** Every page, with an element that it has when it is complete. */
+    private static final Map<String, String> PAGES = Map.of(
+            "#/", ".attention tbody tr",
+            "#/pools", ".list #pools tbody tr",
+            "#/pools/demo", ".checkpoints",
+            "#/hosts", "#results tbody tr",
+            "#/cluster", ".node");
+
+    private static final String TOO_WIDE = "return [...document.querySelectorAll('html, .card, dialog')]"
+            + ".filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.className + ' ' + each.scrollWidth)";
 
     /** Minimum contrast of texts at level AA of the Web Content Accessibility Guidelines is 4.5. */
     private static final String CONTRAST = """
@@ -41,9 +46,10 @@ final class ConsoleAccessibilityIT {
               return 0.2126 * parts[0] + 0.7152 * parts[1] + 0.0722 * parts[2];
             };
             const low = [];
-            const pairs = [['--on-action', '--action'], ['--bad', '--bad-ground']];
+            const pairs = [['--on-action', '--action'], ['--on-action', '--good-fill']];
+            for (const tone of ['--link', '--good', '--doubtful', '--bad']) pairs.push([tone, tone + '-ground'], ['--faint', tone + '-ground']);
             for (const text of ['--text', '--faint', '--link', '--good', '--doubtful', '--bad']) {
-              for (const ground of ['--ground', '--raised', '--selected']) pairs.push([text, ground]);
+              for (const ground of ['--ground', '--card', '--raised']) pairs.push([text, ground]);
             }
             for (const [text, ground] of pairs) {
               const [one, other] = [light(text), light(ground)].sort((a, b) => b - a);
@@ -65,11 +71,22 @@ final class ConsoleAccessibilityIT {
         node = DevNode.start(folder);
         await().atMost(Browser.PATIENCE).until(node::isReady);
         for (String pool : List.of("demo", LONG)) {
+            node.send(
+                    "PATCH",
+                    "/v1/pools/" + pool.replace("/", "%2F") + "/settings",
+                    "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
             for (String instance : List.of("a", LONG)) {
                 String path = "/v1/pools/" + pool.replace("/", "%2F") + "/instances/" + instance.replace("/", "%2F");
-                node.send("POST", path + ":checkIn", "{\"address\": \"%s:80\"}".formatted("h".repeat(200)));
-                node.send("POST", path + ":cordon", "{\"comment\": \"%s\"}".formatted("why".repeat(80)));
+                node.send(
+                        "POST",
+                        path + ":checkIn",
+                        "{\"address\": \"%s:80\", \"labels\": {\"host\": \"%s\"}}"
+                                .formatted("h".repeat(200), instance));
             }
+            node.send(
+                    "POST",
+                    "/v1/pools/" + pool.replace("/", "%2F") + "/instances/" + LONG.replace("/", "%2F") + ":cordon",
+                    "{\"comment\": \"%s\"}".formatted("why".repeat(80)));
         }
     }
 
@@ -103,15 +120,15 @@ final class ConsoleAccessibilityIT {
         open("/#/pools");
         String dark = backgroundColor();
         browser.press("t");
-        browser.awaitText("#theme", "light");
+        browser.awaitThat("document.getElementById('theme').title === 'Theme: light'");
         String light = backgroundColor();
         browser.setColorScheme("light");
         browser.press("t");
-        browser.awaitText("#theme", "dark");
+        browser.awaitThat("document.getElementById('theme').title === 'Theme: dark'");
 
         assertThat(backgroundColor()).isEqualTo(dark).isNotEqualTo(light);
         browser.press("t");
-        browser.awaitText("#theme", "system");
+        browser.awaitThat("document.getElementById('theme').title === 'Theme: system'");
         assertThat(backgroundColor()).isEqualTo(light);
     }
 
@@ -121,53 +138,38 @@ final class ConsoleAccessibilityIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/#/pools", "/#/pools/demo", "/#/cluster"})
-    void narrowScreenNeedsNoHorizontalScrolling(String place) throws Exception {
-        browser.resize(360, 740);
-        open(place);
-        browser.awaitThat("document.querySelector('.canvas .row, .instances tbody, .cluster table')");
-
-        assertThat(browser.run("return [...document.querySelectorAll('html, main, .grid, .wide')]"
-                                + ".filter((each) => each.scrollWidth > each.clientWidth)"
-                                + ".map((each) => each.className + ' ' + each.scrollWidth)")
-                        .getAsJsonArray())
-                .isEmpty();
-        browser.resize(1280, 800);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"/#/pools", "/#/pools/demo", "/#/cluster"})
-    void everyControlHasAnAccessibleName(String place) throws Exception {
-        open(place);
-        browser.awaitThat("document.querySelector('.canvas .row, .instances tbody, .cluster table')");
-        if (place.endsWith("demo")) {
-            browser.click("[data-action=pause]");
+    @CsvSource({"light, 1280", "dark, 390"})
+    void everyPageAndDialogPassesAxeAndNeedsNoHorizontalScrolling(String scheme, int width) throws Exception {
+        browser.setColorScheme(scheme);
+        browser.resize(width, 800);
+        open("/");
+        for (Map.Entry<String, String> page : PAGES.entrySet()) {
+            show(page.getKey(), page.getValue());
+            assertAccessible(page.getKey());
         }
-
-        List<String> nameless = new ArrayList<>();
-        List<String> roles = new ArrayList<>();
-        browser.devtools("Accessibility.getFullAXTree", "{}")
-                .getAsJsonObject()
-                .getAsJsonArray("nodes")
-                .forEach(each -> {
-                    String role = value(each, "role");
-                    roles.add(role);
-                    if (OPERATED.contains(role) && value(each, "name").isBlank()) {
-                        nameless.add(each.toString());
-                    }
-                });
-
-        assertThat(nameless).isEmpty();
-        assertThat(roles)
-                .contains(
-                        place.endsWith("demo")
-                                ? List.of("dialog", "textbox").toArray(String[]::new)
-                                : new String[] {"banner", "navigation", "main", "columnheader"});
+        show("#/pools/demo", ".checkpoints");
+        browser.click("[data-action=pause]");
+        browser.awaitText("#effect", "would be paused");
+        assertAccessible("dialog");
     }
 
-    private static String value(JsonElement node, String property) {
-        JsonObject holder = node.getAsJsonObject().getAsJsonObject(property);
-        return holder == null || !holder.has("value") ? "" : holder.get("value").getAsString();
+    @Test
+    void longNamesFitOnANarrowScreen() throws Exception {
+        browser.resize(360, 740);
+        open("/");
+        show("#/pools/" + LONG.replace("/", "%2F"), ".instances tbody tr");
+
+        assertThat(browser.run(TOO_WIDE).getAsJsonArray()).isEmpty();
+    }
+
+    private static void show(String hash, String complete) throws Exception {
+        browser.run("location.hash = " + Browser.quoted(hash));
+        browser.awaitThat("document.querySelector(" + Browser.quoted(complete) + ")");
+    }
+
+    private static void assertAccessible(String what) throws Exception {
+        assertThat(browser.accessibilityViolations()).as(what).isEmpty();
+        assertThat(browser.run(TOO_WIDE).getAsJsonArray()).as(what).isEmpty();
     }
 
     @Test

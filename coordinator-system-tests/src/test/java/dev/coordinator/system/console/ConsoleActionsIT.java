@@ -77,21 +77,80 @@ final class ConsoleActionsIT {
         browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
         assertThat(browser.text("#effect")).contains("If a didn't stop within 1m, it would stay primary.");
         browser.click("dialog option[value=b]");
-        browser.click("dialog button.primary"); // Not without a comment.
+        confirm(); // Not without a comment.
         assertThat(browser.holds("document.querySelector('dialog input[name=reason]:invalid')"))
                 .isTrue();
         browser.type("dialog input[name=reason]", "new kernel");
         browser.type("dialog input[name=author]", "alice");
+        assertThat(browser.text("#equivalent")).isEqualTo("coordctl switchover demo --to b --comment 'new kernel'");
         browser.click("dialog button.primary");
 
         browser.awaitText(".notice", "a is asked to stop; then b takes over.");
         browser.awaitText(".state", "draining");
+        assertThat(browser.text(".progress")).contains("Requested", "a stops");
         checkIn("a", "{\"release\": true}");
         checkIn("b", "{}");
         browser.awaitText(".notice", "b is primary, epoch 2, after a: switchover");
         browser.awaitText(".changes", "by alice by the console from 127.0.0.1: new kernel");
-        browser.awaitText(".lease", "b is primary");
+        browser.awaitText(".headline strong", "b");
         assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void hostIsDrainedBySwitchoversAndCordonsAndReturns() throws Exception {
+        String first = "{\"labels\": {\"host\": \"h1\"}%s}";
+        String second = "{\"labels\": {\"host\": \"h2\"}}";
+        checkIn("a", first.formatted(""));
+        checkIn("b", second);
+        checkIn("alone", "x", first.formatted(""));
+        open("/#/hosts");
+
+        browser.click("[data-action='drain host=h1']");
+        browser.awaitText("#effect", "demo: switch over to b, then cordon a");
+        assertThat(browser.text("#effect")).contains("alone: no instance elsewhere can be primary");
+        browser.type("dialog input[name=reason]", "new kernel");
+        assertThat(browser.text("#equivalent")).isEqualTo("coordctl drain --label host=h1 --comment 'new kernel'");
+        confirm();
+        await().atMost(Browser.PATIENCE)
+                .until(() -> node.read("/v1/pools/demo").toString().contains("POOL_STATE_DRAINING"));
+        assertThat(node.read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+        checkIn("a", first.formatted(", \"release\": true"));
+        checkIn("b", second);
+
+        browser.awaitText(".notice", "host=h1 is only partly drained: 1 of 2 pools");
+        browser.awaitText("[data-key=h1]", "partly drained");
+        assertThat(node.read("/v1/pools/demo/instances/a").toString()).contains("drain host=h1: new kernel");
+        assertThat(node.read("/v1/pools/alone/instances/x").toString())
+                .contains("ROLE_PRIMARY")
+                .doesNotContain("cordon");
+
+        browser.click("[data-action='undrain host=h1']");
+        browser.type("dialog input[name=reason]", "done");
+        confirm();
+        browser.awaitText(".notice", "host=h1 is in service again");
+        assertThat(node.read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+        assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void overduePrimaryIsNeverGreenAndCanBeFailedOver() throws Exception {
+        node.send("PATCH", "/v1/pools/demo/settings", "{\"checkInIntervalMs\": 100}");
+        checkIn("a", "{}");
+        open("/#/pools");
+        browser.awaitText("#pools .badge.doubtful", "renewal overdue");
+        assertThat(browser.holds("document.querySelector('#pools .good')")).isFalse();
+        browser.click("#pools tbody a");
+        browser.awaitText(".state", "renewal overdue");
+        assertThat(browser.holds("document.querySelector('.state .good, .lease .good, .instances .good')"))
+                .isFalse();
+
+        browser.click("[data-action=failOver]");
+        browser.awaitText("#effect", "its lease would no longer be renewed");
+        browser.type("dialog input[name=reason]", "it hangs");
+        confirm();
+
+        browser.awaitText(".changes", "a is asked to stop, epoch 1");
+        assertThat(browser.text(".changes")).contains("failover", "it hangs");
     }
 
     @Test
@@ -138,9 +197,9 @@ final class ConsoleActionsIT {
 
         browser.click("[data-action=resume]");
         browser.type("dialog input[name=reason]", "network works");
-        browser.click("dialog button.primary");
+        confirm();
         browser.awaitText(".notice", "Automatic failover is resumed for demo. a is primary.");
-        browser.awaitText(".state", "held");
+        browser.awaitText(".state", "healthy");
     }
 
     @Test
@@ -157,10 +216,10 @@ final class ConsoleActionsIT {
                 ".notice",
                 "It is the primary now, so it is asked to stop, and its lease is no longer renewed. Then b takes over.");
         browser.awaitText(
-                "[data-instance=a]", "cordoned by the console from 127.0.0.1: disk swap; without an end time");
+                ".instances [data-key=a]", "cordoned by the console from 127.0.0.1: disk swap; without an end time");
         browser.click("[data-action='uncordon a']");
         browser.type("dialog input[name=reason]", "done");
-        browser.click("dialog button.primary");
+        confirm();
         browser.awaitText(".notice", "a is no longer cordoned.");
     }
 
@@ -180,22 +239,23 @@ final class ConsoleActionsIT {
     @Test
     void lastKnownStateStaysVisibleWhenTheNodeIsUnreachable() throws Exception {
         open("/#/pools");
-        browser.awaitText("#row-0", "demo");
+        browser.awaitText("#pools tbody", "demo");
 
         node.close();
         browser.awaitText("#stale", "STALE: read");
         assertThat(browser.text("#stale")).contains("the node does not respond", "Countdowns are stopped.");
-        assertThat(browser.text("#row-0")).contains("demo");
+        assertThat(browser.text("#pools tbody")).contains("demo");
         browser.awaitText("#announcements", "The data is outdated");
-        String stopped = browser.text("#row-0 .lease");
+        assertThat(browser.holds("document.querySelector('main.outdated')")).isTrue();
+        String stopped = browser.text("#pools td.left");
         browser.awaitThat("!document.getElementById('stale-text').innerText.includes('less than 1s')");
-        assertThat(browser.text("#row-0 .lease")).isEqualTo(stopped);
+        assertThat(browser.text("#pools td.left")).isEqualTo(stopped);
 
         node.startAgain();
         browser.awaitThat("document.getElementById('stale').hidden");
         browser.awaitText("#liveness", "Live");
         checkIn("later", "x", "{}");
-        browser.awaitText(".canvas", "later");
+        browser.awaitText("#pools", "later");
     }
 
     @Test
@@ -216,7 +276,7 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=token]", "right");
         browser.click("dialog button.primary");
 
-        browser.awaitText("#row-0", "demo");
+        browser.awaitText("#pools tbody", "demo");
         browser.awaitText("#liveness", "Live");
         assertThat(browser.holds("window.asked.some((url) => url.includes('right') || url.includes('wrong'))"))
                 .isFalse();
@@ -225,6 +285,11 @@ final class ConsoleActionsIT {
         browser.click("#account");
         browser.awaitText("#sign-in", "a token");
         browser.devtools("Page.removeScriptToEvaluateOnNewDocument", script);
+    }
+
+    /** The button is disabled until the preview has arrived. */
+    private static void confirm() throws Exception {
+        browser.click("dialog button.primary:enabled");
     }
 
     private void open(String place) throws Exception {

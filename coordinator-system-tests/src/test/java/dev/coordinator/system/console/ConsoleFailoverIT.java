@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Web console behind a proxy in front of three nodes, while primaries and nodes fail. */
+/** Web console behind a proxy with a path prefix, in front of three nodes, while primaries and nodes fail. */
 final class ConsoleFailoverIT {
 
     /** Routes to the first node that is reachable; when that node ends, so do the page's connections to it. */
@@ -37,6 +37,8 @@ final class ConsoleFailoverIT {
               retries 3
             frontend console
               bind 127.0.0.1:%d
+              http-request deny unless { path_beg /coordinator/ }
+              http-request replace-path /coordinator(/.*) \\1
               default_backend nodes
             backend nodes
               option httpchk GET /livez
@@ -51,9 +53,9 @@ final class ConsoleFailoverIT {
      * machine.
      */
     private static final String NOTE = """
-            const lease = () => document.querySelector('.lease')?.innerText || '';
+            const lease = () => document.querySelector('.headline strong')?.innerText || '';
             new MutationObserver(() => {
-              if (!window.seenAt && lease().includes('%s is primary')) { window.seenAt = Date.now(); }
+              if (!window.seenAt && lease() === '%s') { window.seenAt = Date.now(); }
             }).observe(document.body, { subtree: true, childList: true, characterData: true });
             """;
 
@@ -81,8 +83,8 @@ final class ConsoleFailoverIT {
         checkIn("a");
         await().atMost(Browser.PATIENCE)
                 .ignoreExceptions()
-                .until(() -> get("127.0.0.1:" + port, "/livez").statusCode() == 200);
-        browser.go("http://127.0.0.1:" + port + "/#/pools/demo");
+                .until(() -> get("127.0.0.1:" + port, "/coordinator/livez").statusCode() == 200);
+        browser.go("http://127.0.0.1:" + port + "/coordinator/#/pools/demo");
         browser.awaitText("#liveness", "Live");
     }
 
@@ -101,42 +103,50 @@ final class ConsoleFailoverIT {
 
     @Test
     void consoleShowsTheNodesAndTheirFailuresAndFailovers() throws Exception {
-        everyNodeReportsTheLagOfTheOthers();
+        everyNodeReportsItsFigures();
         browser.goBack();
-        browser.awaitText(".lease", "a is primary");
+        browser.awaitText(".headline strong", "a");
         try (Coordinator b = Coordinator.connect(nodes.endpoints());
                 Coordinator c = Coordinator.connect(nodes.endpoints())) {
             // Instance a checked in once, and is silent from then on.
             browser.run(NOTE.formatted("b"));
             Membership second = b.join(Member.of("demo", "b"));
-            browser.awaitText(".lease", "b is primary");
+            browser.awaitText(".headline strong", "b");
             System.out.println("FIGURE console.new-primary-seen-ms " + (seenAt() - since()));
+            browser.awaitThat(
+                    "document.querySelector('.lane[data-key=a] .bar.silent') && document.querySelector('.lane[data-key=b] .bar.held')");
+            assertThat(browser.text(".changes")).contains("a is no longer primary", "lease expired");
+            // A busy cluster may reject a read, which the browser logs.
+            assertThat(browser.log()).allMatch(line -> line.matches(".*status of (429|503|504).*"));
 
             c.join(Member.of("demo", "c"));
-            browser.awaitThat("document.querySelector('[data-instance=c]')");
+            browser.awaitThat("document.querySelector('.instances [data-key=c]')");
             nodes.kill(0);
             second.close();
-            browser.awaitText(".lease", "c is primary");
+            browser.awaitText(".headline strong", "c");
             browser.awaitText("#liveness", "Live");
+            browser.press("c");
+            browser.awaitText("[data-node=n0]", "no response");
+            browser.goBack();
 
             b.join(Member.of("demo", "d"));
-            browser.awaitThat("document.querySelector('[data-instance=d]')");
+            browser.awaitThat("document.querySelector('.instances [data-key=d]')");
             browser.click("[data-action=switchOver]");
             browser.awaitText("#effect", "d would take over");
             browser.type("dialog input[name=reason]", "to see it");
-            browser.click("dialog button.primary");
+            browser.click("dialog button.primary:enabled");
             browser.awaitText(".notice", "d is primary, epoch");
-            browser.awaitText(".lease", "d is primary");
+            browser.awaitText(".headline strong", "d");
         }
     }
 
-    private void everyNodeReportsTheLagOfTheOthers() throws Exception {
+    private void everyNodeReportsItsFigures() throws Exception {
         browser.press("c");
 
         browser.awaitText("h1", "Cluster");
-        browser.awaitThat("document.querySelectorAll('.cluster table').length > 0"
-                + " && [...document.querySelector('.cluster table').tBodies[0].rows]"
-                + ".every((row) => /^[0-9]+$/.test(row.cells[2].innerText) && row.cells[3].innerText !== 'no')");
+        browser.awaitThat(
+                "[...document.querySelectorAll('.node')]"
+                        + ".filter((node) => /Lag\\s+[0-9]+ entr/.test(node.innerText) && node.innerText.includes('no TLS')).length === 3");
     }
 
     private long seenAt() throws Exception {

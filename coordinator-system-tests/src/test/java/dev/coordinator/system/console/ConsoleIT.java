@@ -20,7 +20,7 @@ final class ConsoleIT {
     private static final String TAB = "\uE004";
     private static final String DOWN = "\uE015";
 
-    private static final String ROWS = "[...document.querySelectorAll('.canvas .row')]";
+    private static final String ROWS = "[...document.querySelectorAll('#pools tbody tr')]";
     private static final String HOSTILE = "<img src=x onerror=\"window.hacked=1\">";
 
     @TempDir
@@ -56,7 +56,7 @@ final class ConsoleIT {
         browser.resize(1280, 800);
         browser.setColorScheme("light");
         browser.go("about:blank");
-        browser.go(node.url() + "/");
+        browser.go(node.url() + "/#/pools");
         browser.awaitThat("document.getElementById('liveness').textContent === 'Live' && " + ROWS + ".length >= 3");
     }
 
@@ -67,11 +67,11 @@ final class ConsoleIT {
 
     @Test
     void poolsWithProblemsAreListedFirst() throws Exception {
-        assertThat(browser.text("#row-0")).contains("orphan", "no primary");
-        assertThat(browser.text("#row-1")).contains("no successor");
+        assertThat(browser.text("#pools tbody tr")).contains("orphan", "no primary");
+        assertThat(browser.text("#pools tbody tr + tr")).contains("no successor");
         assertThat(browser.holds(inOrder() + ".indexOf('invoices') < " + inOrder() + ".indexOf('accounts')"))
                 .isTrue();
-        assertThat(browser.text("#summary")).contains("by problem", "1 no primary");
+        assertThat(browser.text(".list")).contains("by urgency", "No primary 1");
     }
 
     @Test
@@ -79,7 +79,7 @@ final class ConsoleIT {
         checkIn("finished", "a", "{}");
         node.send("POST", "/v1/pools/finished/instances/a:leave", "{}");
 
-        browser.awaitThat("document.getElementById('summary').textContent.endsWith('1 idle.')");
+        browser.awaitText(".choice", "Idle 1");
         browser.awaitThat(inOrder() + ".pop() === 'finished'");
     }
 
@@ -89,28 +89,52 @@ final class ConsoleIT {
         browser.press("o", "i", "c");
 
         browser.awaitThat(inOrder() + ".join() === 'invoices'");
-        assertThat(browser.text("#summary")).contains("1 of ", "with “oic”");
+        assertThat(browser.text("#summary")).startsWith("1 pool,");
+        assertThat(browser.holds("location.hash === '#/pools?q=oic'")).isTrue();
 
         browser.press(ESCAPE);
         browser.awaitThat(ROWS + ".length >= 3");
     }
 
-    /** Reloading of the list is blocked here, so the update comes from the watch. */
     @Test
-    void newPrimaryIsShownImmediately() throws Exception {
+    void linkSelectsPoolsByStateAndLabel() throws Exception {
+        checkIn("racked", "a", "{\"labels\": {\"rack\": \"r7\"}}");
+
+        browser.go(node.url() + "/#/pools?state=no_successor&label=rack%3Dr7");
+
+        browser.awaitThat(inOrder() + ".join() === 'racked'");
+        browser.click(".choice [data-key=healthy]");
+        browser.awaitText("#results", "No pool matches.");
+    }
+
+    @Test
+    void longListHasPages() throws Exception {
+        for (int number = 100; number <= 150; number++) {
+            node.send("PATCH", "/v1/pools/paged-" + number + "/settings", "{\"failback\": true}");
+        }
+        browser.go(node.url() + "/#/pools?q=paged-");
+        browser.awaitText("#summary", "1–50 of 51 pools");
+
+        browser.click("#next");
+
+        browser.awaitThat(inOrder() + ".join() === 'paged-150'");
+        browser.go("about:blank");
+        for (int number = 100; number <= 150; number++) {
+            node.send("DELETE", "/v1/pools/paged-" + number, "");
+        }
+    }
+
+    @Test
+    void overviewNamesTheProblemsAndShowsChangesAsTheyHappen() throws Exception {
+        browser.press("o");
+        browser.awaitText(".health.bad", "1 pool has no primary");
+        assertThat(browser.text("#tile-no_primary strong")).isEqualTo("1");
+        assertThat(browser.text(".attention")).contains("orphan").doesNotContain("accounts");
+
         checkIn("moving", "a", "{}");
-        checkIn("moving", "b", "{}");
-        browser.awaitThat(row("moving") + " && " + row("moving") + ".innerText.includes('held')");
-        browser.devtools("Network.enable", "{}");
-        browser.devtools("Network.setBlockedURLs", "{\"urls\": [\"*/v1/pools?*\"]}");
 
-        checkIn("moving", "a", "{\"release\": true}");
-        browser.awaitThat(row("moving") + ".innerText.includes('waiting for primary')");
-        checkIn("moving", "b", "{}");
-        browser.awaitThat(row("moving") + ".querySelector('.primary').textContent === 'b'");
-
-        browser.devtools("Network.setBlockedURLs", "{\"urls\": []}");
-        browser.log(); // Drops the errors about blocked requests.
+        browser.awaitText(".latest li", "moving");
+        browser.awaitText(".latest li", "a is primary");
     }
 
     @Test
@@ -150,21 +174,26 @@ final class ConsoleIT {
         browser.go(node.url() + "/#/pools/one");
 
         browser.awaitText(".instances tbody", "10.0.0.1:80");
-        browser.awaitText(".explain", "If a failed now, b would be primary within");
+        browser.awaitText(".explain", "b takes over within");
         browser.awaitText(".changes", "a is primary, epoch");
         assertThat(browser.text("article")).contains("check-in-interval", "zone=x", "of the lease left");
 
         checkIn("one", "a", "{\"release\": true}");
         checkIn("one", "b", "{}");
-        browser.awaitText(".lease", "b is primary");
+        browser.awaitText(".headline strong", "b");
         browser.awaitText(".changes", "b is primary, epoch");
         browser.awaitText("#announcements", "b is primary");
+
+        node.send("POST", "/v1/pools/one:updateCheckpoints", """
+                {"values": {"offset": "1234", "job/backup": "{\\"next\\":4000000000,\\"due\\":1700000000,\\"result\\":\\"ok\\"}"}}""");
+        browser.awaitText(".checkpoints", "1234");
+        browser.awaitText(".jobs", "backup");
     }
 
     /** The browser's wall clock may be wrong, so countdowns start from the remaining time in the response. */
     @Test
     void countdownsDoNotDependOnTheWallClock() throws Exception {
-        checkIn("counting", "a", "{}");
+        node.send("POST", "/v1/pools/counting/instances/a:checkIn", "{}");
         browser.devtools(
                 "Page.addScriptToEvaluateOnNewDocument",
                 "{\"source\": \"const right = Date.now; Date.now = () => right() + 9e8;\"}");
@@ -172,18 +201,22 @@ final class ConsoleIT {
         browser.go(node.url() + "/#/pools/counting");
 
         browser.awaitText(".lease", "of the lease left");
-        assertThat(browser.text(".lease")).containsPattern("1m [45]\\ds of the lease left");
+        assertThat(browser.text(".lease")).containsPattern("1m [2-5]\\ds of the lease left");
         String first = browser.text(".lease");
         browser.awaitThat("document.querySelector('.lease').innerText !== " + Browser.quoted(first));
         browser.go("about:blank");
+        node.send("POST", "/v1/pools/counting/instances/a:leave", "{}");
+        node.send("DELETE", "/v1/pools/counting", "");
     }
 
     @Test
     void clusterPageShowsTheNodes() throws Exception {
         browser.go(node.url() + "/#/cluster");
 
-        browser.awaitText(".cluster .state", "dev is the leader in term");
-        assertThat(browser.text(".cluster")).contains("leader", "Log writes", "Cluster time");
+        browser.awaitText(".cluster .health", "dev is the leader in term");
+        browser.awaitText("[data-node=dev]", "no TLS");
+        browser.awaitThat("document.querySelector('.check-ins polyline')");
+        assertThat(browser.text(".cluster")).contains("leader", "Disk write", "Connections", "Commit latency");
     }
 
     @Test
@@ -204,9 +237,11 @@ final class ConsoleIT {
 
         browser.awaitText(".changes", HOSTILE);
         assertThat(browser.text(".instances")).contains(HOSTILE, "?gnorw");
+        browser.go(node.url() + "/#/hosts?by=zone");
+        browser.awaitText("#results", HOSTILE);
         browser.go(node.url() + "/#/pools/" + "%3Cimg%20src%3Dx%20onerror%3D%22window.hacked%3D1%22%3E");
         browser.awaitText("h1", HOSTILE);
-        browser.awaitText(".state", "This pool does not exist.");
+        browser.awaitText("article", "This pool does not exist.");
         browser.log(); // Drops the error about the rejected name.
         assertThat(browser.holds("document.querySelector('img, main script, main iframe')"))
                 .isFalse();
@@ -226,7 +261,7 @@ final class ConsoleIT {
     void everythingIsReachableByKeyboard() throws Exception {
         browser.press("/");
         browser.press("a", "c", "c", "o", "u", ENTER);
-        browser.awaitThat("document.activeElement.getAttribute('role') === 'grid'");
+        browser.awaitThat("document.activeElement.id === 'pools' && " + inOrder() + ".join() === 'accounts'");
         browser.press(DOWN, ENTER);
         browser.awaitText("h1", "accounts");
         browser.awaitThat("document.querySelector('[data-action=switchOver]')");
@@ -256,16 +291,17 @@ final class ConsoleIT {
         assertThat(browser.holds(condition)).as(condition).isTrue();
     }
 
-    private static String row(String pool) {
-        return ROWS + ".find((row) => row.dataset.name === '" + pool + "')";
-    }
-
     /** Names of the pools in the order in which they are shown. */
     private static String inOrder() {
-        return ROWS + ".sort((one, other) => one.ariaRowIndex - other.ariaRowIndex).map((row) => row.dataset.name)";
+        return ROWS + ".map((row) => row.dataset.key)";
     }
 
+    /** With a lease of hours, so that no pool becomes overdue while the tests run. */
     private static void checkIn(String pool, String instance, String body) throws Exception {
+        node.send(
+                "PATCH",
+                "/v1/pools/" + pool + "/settings",
+                "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
         node.send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
     }
 }

@@ -1,0 +1,144 @@
+/** Page of the hosts: primaries by the value of a label, with drain. */
+
+/** @import {HostDrain} from './host-drain.js' */
+/** @import {Context, Host, Hosts, Page, Tone} from './types.js' */
+
+import { get } from './api.js';
+import { h } from './dom.js';
+import { Feed } from './feed.js';
+import { actionButton, badge, capitalized, choice, command, commandLine, counted, empty, meter, number, searchField } from './parts.js';
+import { toPage } from './route.js';
+
+const PAUSE_MS = 2_000;
+const PATIENCE_MS = 30_000;
+const SHOWN = 200;
+
+/** @implements {Page} */
+export class HostsView {
+  title = 'Hosts';
+  source;
+  #context;
+  #drain;
+  #feed;
+  #filters;
+
+  /**
+   * @param {Context} context
+   * @param {URLSearchParams} parameters
+   * @param {HostDrain} drain
+   */
+  constructor(context, parameters, drain) {
+    this.#context = context;
+    this.#drain = drain;
+    this.#filters = { by: parameters.get('by') || 'host', q: parameters.get('q') ?? '' };
+    /** @type {Feed<Hosts & {by: string}>} */
+    this.#feed = new Feed(
+      async (consistency, signal) => {
+        const { by, q } = this.#filters;
+        return { by, ...(await get('hosts', { label: by, query: q, consistency }, { signal, patience: PATIENCE_MS })) };
+      },
+      PAUSE_MS,
+      context,
+    );
+    this.source = this.#feed.source;
+  }
+
+  /** @param {AbortSignal} signal */
+  run(signal) {
+    this.#feed.run(signal);
+  }
+
+  poolChanged() {
+    this.#feed.poke();
+  }
+
+  /** @param {Record<string, string>} change */
+  #filter(change) {
+    Object.assign(this.#filters, change);
+    history.replaceState(null, '', toPage('hosts', this.#filters));
+    this.#feed.restart();
+    this.#context.redraw();
+  }
+
+  render() {
+    const found = this.#feed.data;
+    const { by, q } = this.#filters;
+    const keys = [...new Set(['host', by, ...(found?.labels ?? [])])].sort();
+    return h(
+      'article',
+      { class: 'hosts' },
+      h(
+        'header',
+        { class: 'page-head' },
+        h('h1', { tabindex: '-1' }, 'Hosts'),
+        h('div', { class: 'fields', role: 'search' }, searchField('search', `Search ${by}`, q, (value) => this.#filter({ q: value }))),
+      ),
+      choice('Label', keys.map((key) => [key, `By ${key}`]), by, (value) => this.#filter({ by: value })),
+      this.#drain.render(),
+      found && h('div', { id: 'results', class: 'card flush' }, this.#results(found, found.by)),
+    );
+  }
+
+  /** @type {(found: Hosts, by: string) => HTMLElement | HTMLElement[]} */
+  #results = (found, by) => {
+    if (found.hosts.length === 0) {
+      return this.#filters.q
+        ? empty('Nothing matches.')
+        : empty('No instance has the label ', h('code', {}, by), '. Set it in the client, or with ', h('code', {}, `coordctl run --label ${by}=NAME`), '.');
+    }
+    const shown = found.hosts.slice(0, SHOWN);
+    const most = Math.max(1, ...shown.map((host) => host.primaries));
+    const headings = [capitalized(by), 'Status', 'Primaries', 'Live instances', h('span', { class: 'unseen' }, 'Actions')];
+    const notes = [
+      `Primaries in total: ${number(shown.reduce((sum, host) => sum + host.primaries, 0))}`,
+      shown.length < found.hosts.length && `the first ${SHOWN} are shown; search for the others`,
+      found.unlabeledInstances > 0 && `${counted(found.unlabeledInstances, 'instance')} without this label`,
+    ];
+    return [
+      h(
+        'table',
+        { class: 'stacks' },
+        h('caption', { class: 'unseen' }, `Primaries by ${by}`),
+        h('thead', {}, h('tr', {}, headings.map((heading) => h('th', { scope: 'col' }, heading)))),
+        h('tbody', {}, shown.map((host) => this.#row(host, `${by}=${host.name}`, most))),
+      ),
+      h('div', { class: 'pages' }, h('p', {}, notes.filter(Boolean).join('; ')), command(commandLine('rebalance', [], { by, 'dry-run': true }))),
+    ];
+  };
+
+  /** @type {(host: Host, label: string, most: number) => HTMLElement} */
+  #row = (host, label, most) => {
+    const offers = this.#context.offersActions && !this.#drain.isRunning;
+    return h(
+      'tr',
+      { 'data-key': host.name },
+      h('th', { scope: 'row' }, h('a', { href: toPage('pools', { label }) }, host.name || '(empty)')),
+      h('td', {}, badge(...state(host))),
+      h('td', { class: 'share', 'data-label': 'Primaries' }, h('div', {}, h('b', {}, number(host.primaries)), meter(host.primaries / most, 'plain'))),
+      h('td', { 'data-label': 'Live' }, `${number(host.live)} of ${number(host.instances)}`),
+      h(
+        'td',
+        { class: 'buttons' },
+        offers && host.drained > 0 && actionButton(`undrain ${label}`, 'End drain…', () => this.#drain.ask(label, true), host.name),
+        offers && host.cordoned < host.instances && actionButton(`drain ${label}`, 'Drain…', () => this.#drain.ask(label, false), host.name),
+      ),
+    );
+  };
+}
+
+/** @type {(host: Host) => [Tone, string]} */
+function state(host) {
+  if (host.overdue > 0) {
+    return ['doubtful', `${number(host.overdue)} overdue`];
+  }
+  if (host.drained > 0) {
+    return host.cordoned === host.instances && host.primaries === 0 ? ['plain', 'drained'] : ['doubtful', 'partly drained'];
+  }
+  if (host.lost > 0) {
+    return host.live === 0 ? ['bad', 'no check-ins'] : ['doubtful', `${number(host.lost)} lost`];
+  }
+  if (host.cordoned > 0) {
+    return ['plain', `${number(host.cordoned)} cordoned`];
+  }
+  return host.live === 0 ? ['plain', 'idle'] : ['good', 'in service'];
+}

@@ -1,0 +1,230 @@
+/** Parts that all pages use: icons, badges, cards, meters, findings and commands. */
+
+/** @import {Child} from './dom.js' */
+/** @import {Change, Finding, Tone} from './types.js' */
+
+import { announce } from './announce.js';
+import { h, svg } from './dom.js';
+import { localTime, severityClass } from './format.js';
+import { toPool } from './route.js';
+
+const CIRCLE = 'M8 1.5a6.5 6.5 0 1 0 0 13a6.5 6.5 0 0 0 0-13Z';
+
+/** Each tone has its own shape, so that colour is never the only sign. */
+const ICONS = {
+  good: `${CIRCLE}M5.2 8.2l2 2 3.6-4`,
+  doubtful: 'M8 1.8l6.7 12h-13.4ZM8 6.4v3.2M8 11.7v.1',
+  bad: 'M5.3 1.5h5.4l3.8 3.8v5.4l-3.8 3.8h-5.4l-3.8-3.8v-5.4ZM5.8 5.8l4.4 4.4M10.2 5.8l-4.4 4.4',
+  plain: `${CIRCLE}M8 7.4v3.6M8 5v.1`,
+  waiting: CIRCLE,
+  copy: 'M5.5 5.5h8v8h-8ZM10.5 3v-.5h-8v8h.5',
+  arrow: 'M2.5 8h11M9.5 4l4 4-4 4',
+};
+
+/** @param {keyof ICONS} name */
+export const icon = (name) =>
+  svg('svg', { class: 'icon', viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: ICONS[name] }));
+
+/** @type {(severity: string) => Tone} */
+export const toneOf = severityClass;
+
+/** @type {(tone: Tone, word: string) => HTMLElement} */
+export const badge = (tone, word) => h('span', { class: `badge ${tone}` }, icon(tone), word);
+
+/** @param {number | string} value */
+export const number = (value) => Number(value).toLocaleString('en-US');
+
+/** @type {(amount: number, noun: string) => string} */
+export const counted = (amount, noun) => `${number(amount)} ${noun}${amount === 1 ? '' : 's'}`;
+
+/** @param {string} text */
+export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** @param {...Child} text */
+export const empty = (...text) => h('p', { class: 'empty' }, text);
+
+/**
+ * Section with a heading.
+ *
+ * @param {string} name its id and class
+ * @param {string} title
+ * @param {Child} aside next to the title
+ * @param {...Child} content
+ */
+export function card(name, title, aside, ...content) {
+  return h(
+    'section',
+    { id: name, class: `card ${name}`, 'aria-labelledby': `${name}-title` },
+    h('div', { class: 'card-head' }, h('h2', { id: `${name}-title` }, title), aside),
+    content,
+  );
+}
+
+/** @type {(fraction: number) => string} */
+export const percent = (fraction) => `${(100 * Math.max(0, Math.min(1, fraction))).toFixed(2)}%`;
+
+/**
+ * Bar that is filled to a fraction. A text next to it must say the same.
+ *
+ * @param {number} fraction
+ * @param {Tone} tone
+ */
+export function meter(fraction, tone) {
+  return h('span', { class: `meter ${tone}`, 'aria-hidden': 'true' }, h('i', { style: { width: percent(fraction) } }));
+}
+
+/** @param {Record<string, string>} labels */
+export function chips(labels) {
+  return Object.keys(labels)
+    .sort()
+    .map((key) => h('span', { class: 'chip' }, `${key}=${labels[key]}`));
+}
+
+/** @param {[string, Child][]} pairs */
+export function factList(pairs) {
+  return h('dl', { class: 'facts' }, pairs.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value))));
+}
+
+/**
+ * Returns a word as a shell reads it unchanged.
+ *
+ * @param {string} word
+ */
+const quoted = (word) => (/^[\w./:=@+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/**
+ * Command line of coordctl.
+ *
+ * @param {string} name
+ * @param {string[]} operands
+ * @param {Record<string, string | boolean>} options without a value they are omitted
+ */
+export function commandLine(name, operands, options) {
+  const flags = Object.entries(options)
+    .filter(([, value]) => value)
+    .flatMap(([option, value]) => (value === true ? [`--${option}`] : [`--${option}`, String(value)]));
+  const words = operands.some((word) => word.startsWith('-')) ? [...flags, '--', ...operands] : [...operands, ...flags];
+  return ['coordctl', name, ...words.map(quoted)].join(' ');
+}
+
+/**
+ * Command with a button that copies it.
+ *
+ * @param {string} text
+ */
+export function command(text) {
+  const label = `Copy ${text}`;
+  const button = h('button', { type: 'button', class: 'copy', 'aria-label': label, title: 'Copy', onclick: copy }, icon('copy'));
+  return h('span', { class: 'command' }, h('code', {}, text), button);
+}
+
+/** @param {MouseEvent} event */
+async function copy(event) {
+  const code = /** @type {Element} */ (/** @type {Element} */ (event.currentTarget).previousElementSibling);
+  getSelection()?.selectAllChildren(code);
+  try {
+    await navigator.clipboard.writeText(code.textContent ?? '');
+    announce('Copied');
+  } catch {
+    // Without TLS a page has no clipboard.
+    announce(document.execCommand('copy') ? 'Copied' : 'The command is selected');
+  }
+}
+
+/**
+ * Findings, each with its remedy.
+ *
+ * @param {Finding[]} findings
+ */
+export function findingList(findings) {
+  return findings.length > 0 && h('ul', { class: 'findings' }, findings.map(finding));
+}
+
+/** @param {Finding} each */
+function finding(each) {
+  const tone = toneOf(each.severity);
+  const [, advice, line] = /^(.*?)(coordctl [^;,]+)$/.exec(each.remedy) ?? ['', each.remedy, ''];
+  return h(
+    'li',
+    { class: tone },
+    icon(tone),
+    h('p', {}, each.nodeId ? `${each.nodeId} ${each.text}` : each.text),
+    each.remedy && h('p', { class: 'remedy' }, capitalized(advice), line && command(line)),
+  );
+}
+
+/**
+ * Local time of day; with the date if that is not today's.
+ *
+ * @param {number | string} time
+ * @param {number} now by the node's wall clock
+ */
+export function clock(time, now) {
+  const text = localTime(time);
+  return text.startsWith(localTime(now).slice(0, 10)) ? text.slice(11) : text;
+}
+
+/**
+ * List of changes.
+ *
+ * @param {Change[]} changes
+ * @param {number} now
+ * @param {(change: Change) => Child} [details] without it, each change links to its pool
+ */
+export function changeList(changes, now, details) {
+  /** @param {Change} change */
+  const entry = (change) =>
+    h(
+      'li',
+      { class: toneOf(change.severity), 'data-key': `${change.pool} ${change.time} ${change.kind}` },
+      icon(toneOf(change.severity)),
+      h('p', {}, details ? null : [h('a', { href: toPool(change.pool) }, change.pool), ' '], change.text, details?.(change)),
+      h('time', { datetime: change.time }, clock(change.time, now)),
+    );
+  return h('ol', { class: 'changes' }, changes.map(entry));
+}
+
+/**
+ * Buttons of which one is selected.
+ *
+ * @param {string} label
+ * @param {[string, Child][]} choices values with their texts
+ * @param {string} selected
+ * @param {(value: string) => void} select
+ */
+export function choice(label, choices, selected, select) {
+  return h(
+    'div',
+    { class: 'choice', role: 'group', 'aria-label': label },
+    choices.map(([value, text]) =>
+      h('button', { type: 'button', 'data-key': value, 'aria-pressed': String(value === selected), onclick: () => select(value) }, text),
+    ),
+  );
+}
+
+/**
+ * Field for a search.
+ *
+ * @param {string} id
+ * @param {string} label
+ * @param {string} value at first
+ * @param {(value: string) => void} typed
+ */
+export function searchField(id, label, value, typed) {
+  /** @param {Event} event */
+  const oninput = (event) => typed(/** @type {HTMLInputElement} */ (event.target).value.trim());
+  const plain = { type: 'search', autocomplete: 'off', spellcheck: 'false', maxlength: 253 };
+  return h('input', { id, value, placeholder: label, 'aria-label': label, oninput, ...plain });
+}
+
+/**
+ * Button for an action of an operator, which opens a dialog.
+ *
+ * @param {string} action unique on the page
+ * @param {string} words
+ * @param {() => void} onclick
+ * @param {string} [about] completes the words for screen readers
+ */
+export function actionButton(action, words, onclick, about) {
+  return h('button', { type: 'button', 'data-action': action, 'aria-label': about && `${words}: ${about}`, onclick }, words);
+}

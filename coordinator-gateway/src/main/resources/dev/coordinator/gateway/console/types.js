@@ -1,0 +1,73 @@
+/** Types of the API's responses, as far as the console uses them. 64-bit numbers are strings. Browsers don't load this. */
+
+/**
+ * @typedef {'good' | 'doubtful' | 'bad' | 'plain'} Tone
+ * @typedef {{check: string, severity: string, title: string, text: string, remedy: string, nodeId: string}} Finding
+ * @typedef {{actor: string, comment: string, remainingMs?: string}} Suspension
+ * @typedef {{instanceId: string, verdict: string, text: string}} Candidate
+ * @typedef {{pool: string, kind: string, cause: string, from: string, to: string, epoch: string, time: string,
+ *   logIndex: string, text: string, severity: string, candidates: Candidate[]}} Change
+ * @typedef {{instanceId: string, epoch: string, since: string, address: string, labels: Record<string, string>,
+ *   confirmed: boolean}} Primary
+ * @typedef {{checkInIntervalMs: string, leaseTtlMs: string, safetyMarginMs: string, retentionMs: string,
+ *   flapWindowMs: string, minCandidates: number, bootstrapWaitMs: string, drainTimeoutMs: string, failback: boolean,
+ *   holdDownMs: string}} Settings
+ * @typedef {{name: string, result: string, lastRun?: string, nextRun?: string, overdue: boolean, missed: string,
+ *   interrupted: string}} Job
+ * @typedef {{name: string, state: string, primary?: Primary, designated: string, leaseRemainingMs: string,
+ *   settings: Settings, paused: boolean, instances: number, live: number, successors: number, nextInLine: string[],
+ *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string}} Pool
+ * @typedef {{instanceId: string, role: string, live: boolean, fresh: boolean, left: boolean, priority: number,
+ *   address: string, labels: Record<string, string>, lastCheckInAgoMs: string, cordon?: Suspension}} Instance
+ * @typedef {{instanceId: string, epoch: string, startMs: string, endMs: string, silentFromMs: string,
+ *   endCause: string}} Term
+ * @typedef {{terms: Term[], wallTimeMs: string, mayReadCheckpoints: boolean}} Timeline
+ * @typedef {{pool: Pool, next: string, worstCaseMs?: string, handoverTo: string, candidates: Candidate[],
+ *   text: string[], course: {inMs: string, change: Change}[], logIndex: string}} Explanation
+ * @typedef {{checkpoints?: {values: Record<string, string>, mayBeOld: boolean}, writtenByEpoch: string,
+ *   writtenAt?: string}} Checkpoints
+ * @typedef {{explanation: Explanation, instances: Instance[], changes: Change[], timeline: Timeline}} PoolData
+ * @typedef {{pool: Pool, terms: Term[]}} FoundPool
+ * @typedef {{pools: FoundPool[], nextPageToken: string, counts: {condition: string, pools: number}[],
+ *   wallTimeMs: string}} Search
+ * @typedef {{name: string, instances: number, live: number, lost: number, primaries: number, overdue: number,
+ *   cordoned: number, drained: number}} Host
+ * @typedef {{hosts: Host[], truncated: boolean, labels: string[], unlabeledInstances: number}} Hosts
+ * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string}} DrainStep
+ * @typedef {{steps: DrainStep[], truncated: boolean, comment: string}} DrainPreview
+ * @typedef {{nodeId: string, apiAddress: string, raftAddress: string, standing: string, withinReach?: boolean,
+ *   behind?: string}} ClusterNode
+ * @typedef {{clusterId: string, clusterName: string, nodeId: string, role: string, term: string, leaderId: string,
+ *   appliedIndex: string, committedIndex: string, instances: string, rulesVersion: string, wallTimeMs: string,
+ *   nodes: ClusterNode[], findings: Finding[]}} Status
+ * @typedef {{nodeId: string, version: string, uptimeMs: string, connections: number, diskFreeBytes: string,
+ *   logWrites?: {count: string, p99Us: string}, certificateEndMs: string, findings: Finding[]}} NodeReport
+ * @typedef {{endMs: string, lengthMs: number, checkIns: number, failovers: number, handovers: number,
+ *   commitUs: number}} Period
+ * @typedef {{periods: Period[], changes: Change[], cursor: string, reports: NodeReport[]}} Activity
+ * @typedef {{status: Status, activity: Activity}} Cluster
+ * @typedef {{kind: string, node: ClusterNode, requestedBy: string, comment: string, wallTimeMs: string}} NodeChange
+ */
+
+/**
+ * What all pages share.
+ *
+ * @typedef {object} Context
+ * @property {import('./feed.js').Feed<Cluster>} cluster
+ * @property {boolean} offersActions
+ * @property {() => void} redraw
+ * @property {() => void} signIn asks for a token
+ */
+
+/**
+ * A page.
+ *
+ * @typedef {object} Page
+ * @property {string} title
+ * @property {import('./source.js').Source} source says how current its data is
+ * @property {(signal: AbortSignal) => void} run reads its data until the signal is aborted
+ * @property {(change: Change) => void} poolChanged
+ * @property {() => HTMLElement} render
+ */
+
+export {};

@@ -1,0 +1,84 @@
+package dev.coordinator.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.system.harness.LoneNode;
+import dev.coordinator.system.harness.Registrar;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Time until the console shows its list of 100,000 pools, in a browser with an empty cache. */
+final class ConsoleFigures {
+
+    private static final int POOLS = 100_000;
+    private static final int LOADS = 5;
+
+    /** Notes the first frame with rows, and the first with the sorted and counted result, since the navigation began. */
+    private static final String STOPWATCH = """
+            window.times = {};
+            const note = (name) => {
+              if (!(name in times)) {
+                times[name] = 0;
+                requestAnimationFrame(() => setTimeout(() => { times[name] = Math.round(performance.now()); }));
+              }
+            };
+            new MutationObserver(() => {
+              if (document.querySelector('#pools tbody tr')) note('rows');
+              if (document.getElementById('summary')?.textContent.includes('of 100,000 pools')) note('sorted');
+            }).observe(document, { subtree: true, childList: true, characterData: true });
+            """;
+
+    @Test
+    void firstPaintTakesLessThanASecond(@TempDir Path folder) throws Exception {
+        try (Browser browser = Browser.open(folder);
+                LoneNode node = new LoneNode(folder, "-Xmx1g", "")) {
+            register(node);
+            browser.devtools(
+                    "Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + Browser.quoted(STOPWATCH) + "}");
+            long[] rows = new long[LOADS];
+            for (int load = 0; load < LOADS; load++) {
+                browser.go("about:blank");
+                browser.devtools("Network.clearBrowserCache", "{}");
+                browser.go("http://127.0.0.1:" + node.target().http() + "/#/pools");
+                browser.awaitThat("times.rows && times.sorted");
+                rows[load] = browser.run("return times.rows").getAsLong();
+                System.out.println("FIGURE console.100000-pools.ms " + browser.run("return times"));
+            }
+            assertThat(browser.log()).isEmpty();
+            Arrays.sort(rows);
+            assertThat(rows[LOADS / 2])
+                    .as("median time until the first rows, in ms")
+                    .isLessThan(1_000);
+        }
+    }
+
+    private static void register(LoneNode node) throws InterruptedException {
+        ManagedChannel channel = Grpc.newChannelBuilder(node.api(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            CountDownLatch done = new CountDownLatch(2 * POOLS);
+            AtomicInteger failed = new AtomicInteger();
+            // A session serves at most 100,000 instances.
+            Registrar first = new Registrar(channel, done, failed);
+            Registrar second = new Registrar(channel, done, failed);
+            for (int pool = 0; pool < POOLS; pool++) {
+                first.register("shard-" + pool, "a");
+                second.register("shard-" + pool, "b");
+            }
+            assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(failed).hasValue(0);
+            first.end();
+            second.end();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}
