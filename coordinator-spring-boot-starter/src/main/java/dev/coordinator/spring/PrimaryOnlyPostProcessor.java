@@ -35,6 +35,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -283,7 +284,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         if (BeanCallbacks.isInjection(method, targetClass)) {
             return Optional.of("Spring calls it on every instance to inject a dependency. Use a PrimaryLifecycle");
         }
-        if (isCalledAtStart(method)) {
+        if (isCalledAtStart(method, targetClass)) {
             return Optional.of("no instance is primary yet when Spring calls it. Use an @EventListener for"
                     + " LeaseGrantedEvent");
         }
@@ -303,18 +304,28 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */
-    private static boolean isCalledAtStart(Method method) {
+    private static boolean isCalledAtStart(Method method, Class<?> targetClass) {
         boolean isRunner = method.getName().equals("run")
                 && (ApplicationRunner.class.isAssignableFrom(method.getDeclaringClass())
                         || CommandLineRunner.class.isAssignableFrom(method.getDeclaringClass()));
         return isRunner
-                || Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class))
-                        .map(EventListener::classes)
-                        .map(classes -> classes.length == 0 ? method.getParameterTypes() : classes)
-                        .filter(events -> Stream.of(events)
-                                .anyMatch(event -> event == ContextRefreshedEvent.class
-                                        || SpringApplicationEvent.class.isAssignableFrom(event)))
-                        .isPresent();
+                || Stream.of(listenedEvents(method, targetClass))
+                        .anyMatch(event -> event == ContextRefreshedEvent.class
+                                || SpringApplicationEvent.class.isAssignableFrom(event));
+    }
+
+    private static Class<?>[] listenedEvents(Method method, Class<?> targetClass) {
+        if (method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(targetClass)) {
+            return new Class<?>[] {
+                ResolvableType.forClass(ApplicationListener.class, targetClass)
+                        .getGeneric()
+                        .toClass()
+            };
+        }
+        return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class))
+                .map(EventListener::classes)
+                .map(classes -> classes.length == 0 ? method.getParameterTypes() : classes)
+                .orElseGet(() -> new Class<?>[0]);
     }
 
     private static boolean returnsBeforeItsWorkEnds(Method method) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
@@ -21,7 +22,11 @@ final class WebRequests {
     private static final List<String> LATE_RESULTS = List.of(
             Callable.class.getName(),
             "org.springframework.web.context.request.async.DeferredResult",
-            "org.springframework.web.context.request.async.WebAsyncTask");
+            "org.springframework.web.context.request.async.WebAsyncTask",
+            "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody",
+            "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
+            "org.springframework.web.servlet.mvc.method.annotation.SseEmitter");
+    private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
     private static final String STATUS_EXCEPTION = "org.springframework.web.server.ResponseStatusException";
     private static final int SERVICE_UNAVAILABLE = 503;
 
@@ -45,10 +50,15 @@ final class WebRequests {
         if (isAsync && method.getReturnType() == void.class) {
             return Optional.of("a standby would confirm requests that it discards. Remove @Async");
         }
-        if (LATE_RESULTS.contains(method.getReturnType().getName())) {
+        if (LATE_RESULTS.contains(resultType(method).getName())) {
             return Optional.of("it returns before its work has ended. Wait for the result in the method");
         }
         return Optional.empty();
+    }
+
+    private static Class<?> resultType(Method method) {
+        ResolvableType type = ResolvableType.forMethodReturnType(method);
+        return (type.toClass().getName().equals(RESPONSE_ENTITY) ? type.getGeneric() : type).toClass();
     }
 
     /** A method of a controller can be {@code @Scheduled} too. */

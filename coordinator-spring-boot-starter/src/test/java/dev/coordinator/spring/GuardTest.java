@@ -25,6 +25,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -37,11 +38,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextStoppedEvent;
+import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 
 /** A {@link PrimaryOnly} method is guarded however Spring calls it, or the application doesn't start. */
 @Timeout(120)
@@ -82,6 +85,8 @@ final class GuardTest {
         "CircularListener, circular reference",
         "EpochFromRequest, Inject CurrentEpoch",
         "AsyncRequest, would confirm requests",
+        "StartListener, no instance is primary yet",
+        "StreamedResponse, returns before its work has ended",
         "LateResponse, returns before its work has ended"
     })
     void methodThatCannotBeGuardedIsRejected(String bean, String problem) throws ClassNotFoundException {
@@ -332,6 +337,20 @@ final class GuardTest {
         @Async
         @PrimaryOnly
         void take() {}
+    }
+
+    static class StartListener implements ApplicationListener<ApplicationReadyEvent> {
+        @PrimaryOnly
+        @Override
+        public void onApplicationEvent(ApplicationReadyEvent event) {}
+    }
+
+    static class StreamedResponse {
+        @GetMapping("/take")
+        @PrimaryOnly
+        ResponseEntity<StreamingResponseBody> take() {
+            return ResponseEntity.ok(out -> out.write(1));
+        }
     }
 
     static class LateResponse {
