@@ -67,7 +67,17 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
         List<InstanceView> open = instances.stream()
                 .filter(each -> label.matches(each) && each.cordon().isEmpty())
                 .toList();
-        return open.isEmpty() ? Optional.empty() : Optional.of(next(pool, instances, names(open)));
+        if (!open.isEmpty()) {
+            return Optional.of(next(pool, instances, names(open)));
+        }
+        return instances.stream()
+                .filter(each -> label.matches(each)
+                        && each.cordon()
+                                .filter(cordon -> cordon.remainingMillis().isPresent())
+                                .isPresent())
+                .findFirst()
+                .map(each ->
+                        step(DrainStepKind.DRAIN_STEP_KIND_SKIP, each.id() + " has another cordon, which expires"));
     }
 
     private DrainStep.Builder next(PoolView pool, List<InstanceView> instances, List<String> open) {
@@ -101,6 +111,7 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
     private Optional<InstanceId> bestElsewhere(PoolView pool, List<InstanceView> instances) {
         List<InstanceId> candidates = instances.stream()
                 .filter(each -> !label.matches(each)
+                        && !isOnDrainedHost(each, instances)
                         && each.fresh()
                         && !each.left()
                         && each.attributes().electable()
@@ -115,6 +126,13 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
                 .filter(candidates::contains)
                 .findFirst()
                 .or(() -> candidates.stream().findFirst());
+    }
+
+    /** An instance that joins a drained host has no cordon, but the one that it replaces has. */
+    private static boolean isOnDrainedHost(InstanceView instance, List<InstanceView> instances) {
+        return instance.attributes().labels().entrySet().stream()
+                .map(own -> new LabelFilter(own.getKey(), Optional.of(own.getValue())))
+                .anyMatch(host -> instances.stream().anyMatch(host::hasDrained));
     }
 
     private static DrainStep.Builder step(DrainStepKind kind, String text) {

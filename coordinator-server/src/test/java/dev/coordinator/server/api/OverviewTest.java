@@ -219,6 +219,24 @@ final class OverviewTest {
     }
 
     @Test
+    void drainMovesNoPrimaryToADrainedHostAndNamesACordonThatExpires() {
+        checkIn("replaced", "b", "h1");
+        checkIn("replaced", "a", "h2");
+        cordon("replaced", "drain host=h2");
+        checkIn("replaced", "newcomer", "h2");
+        checkIn("expiring", "b", "h3");
+        checkIn("expiring", "a", "h1");
+        node.operations()
+                .cordon(CordonRequest.newBuilder()
+                        .setPool("expiring")
+                        .setInstanceId("a")
+                        .setForMs(3_600_000)
+                        .build());
+
+        assertThat(drain("host=h1", false)).containsExactly("expiring SKIP []", "replaced SKIP []");
+    }
+
+    @Test
     void activityHasChangesSamplesAndACursorForLaterChanges() {
         checkIn("orders", "a", "h1");
         node.server.report();
