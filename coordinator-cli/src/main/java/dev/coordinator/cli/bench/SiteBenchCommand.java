@@ -58,7 +58,8 @@ public final class SiteBenchCommand extends CliCommand {
             names = "--ramp",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "Time over which the instances start; 0: all at once. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Time over which the instances start; 0: as fast as they can, 128 at a time. Default: ${DEFAULT-VALUE}.")
     private Duration ramp = Duration.ZERO;
 
     @Option(

@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,21 @@ final class ExampleConfigurationTest {
         NodeConfiguration example = ConfigurationLoader.load(EXAMPLE, Map.of(), List.of(OWN_ID));
 
         assertThat(example).isEqualTo(defaultsFor(example));
+    }
+
+    /** Of three nodes one is down, and the instances spread unevenly over the other two. */
+    @Test
+    void defaultLimitsLeaveRoomForTenThousandInstancesOfOnePrincipal() throws Exception {
+        NodeConfiguration example = ConfigurationLoader.load(EXAMPLE, Map.of(), List.of(OWN_ID));
+
+        for (int limit : List.of(
+                example.api().limits().maxConnections(),
+                example.api().limits().maxSessions(),
+                example.http().maxConnections())) {
+            FairQuota quota = new FairQuota(limit);
+            assertThat(IntStream.range(0, 7_500).allMatch(instance -> quota.tryAcquire("application")))
+                    .isTrue();
+        }
     }
 
     @Test
