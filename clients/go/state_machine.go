@@ -282,7 +282,7 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		m.repeat(now, true)
 		return
 	}
-	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && !transient {
+	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && status < 500 && !transient {
 		m.grant.queue.rejected(fmt.Sprintf("%d: %s", status, message(body)))
 		m.repeat(now, true)
 		return

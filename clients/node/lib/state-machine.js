@@ -162,7 +162,7 @@ class MembershipStateMachine {
       this.#statesLeaseAt = now + OLD_NODES;
       this.#notice("the node runs a release that doesn't know it");
       this.#repeat(now);
-    } else if (request.body.checkpointWrite && status !== 200 && !TRANSIENT.includes(status)) {
+    } else if (request.body.checkpointWrite && status !== 200 && status < 500 && !TRANSIENT.includes(status)) {
       this.grant?.writes.rejected(`${status}: ${message(text)}`);
       this.#repeat(now);
     } else if (status === 400 && !this.#response && text.includes('"INVALID_FIELD"')) {

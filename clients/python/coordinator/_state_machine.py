@@ -205,7 +205,7 @@ class MembershipStateMachine:
             self._states_lease_at = now + OLD_NODES
             self._notice("the node runs a release that doesn't know it")
             self._repeat(now)
-        elif self.grant and "checkpointWrite" in request.body and status not in (200, *TRANSIENT):
+        elif self.grant and "checkpointWrite" in request.body and status < 500 and status not in (200, *TRANSIENT):
             self.grant.writes.rejected("%d: %s" % (status, _message(text)))
             self._repeat(now)
         elif status == 400 and not self._response and '"INVALID_FIELD"' in text:
