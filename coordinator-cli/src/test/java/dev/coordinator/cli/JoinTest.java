@@ -102,6 +102,18 @@ class JoinTest {
     }
 
     @Test
+    void anInstanceThatCanNeverBeAcceptedEndsWithTwo() throws Exception {
+        node.refuses(
+                LeaseServiceGrpc.getCheckInMethod(),
+                FakeNode.refusal(Code.INVALID_ARGUMENT, "address: too long", FakeNode.reason("INVALID_FIELD")));
+
+        Result result = joins().get(30, TimeUnit.SECONDS);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.out() + result.err()).contains("can never accept", "address: too long");
+    }
+
+    @Test
     void missingResponsesAreReportedAndDoNotEndTheLease() throws Exception {
         answer(held(17));
         CompletableFuture<Result> run = joins();

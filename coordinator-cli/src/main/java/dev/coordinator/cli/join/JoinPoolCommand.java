@@ -83,6 +83,9 @@ public final class JoinPoolCommand extends CliCommand {
         long noteAt = System.nanoTime() + context.timeout().toNanos();
         boolean noted = false;
         while (!tracker.isSuperseded() && shutdown.sleep(POLL_INTERVAL)) {
+            if (tracker.rejection().isPresent()) {
+                throw MemberOptions.rejection(tracker.rejection().orElseThrow());
+            }
             tracker.observe(membership.status());
             if (membership.status().role() == MemberRole.CLOSED) {
                 throw new IllegalStateException("the client library closed the membership");

@@ -3,6 +3,7 @@ package dev.coordinator.cli.join;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
 import java.time.Duration;
 import java.util.Map;
@@ -64,6 +65,11 @@ public final class MemberOptions {
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage() + ".");
         }
+    }
+
+    /** Returns the error for an instance with a value that a node has found invalid. */
+    public static UsageException rejection(String message) {
+        return new UsageException("The cluster can never accept this instance: " + SanitizedText.of(message) + ".");
     }
 
     /** Tells the user that no node has responded for a while. */

@@ -28,6 +28,7 @@ final class MembershipEventTracker implements PrimaryListener {
     private Optional<MembershipEvent> standby = Optional.empty();
     private boolean primary;
     private boolean superseded;
+    private Optional<String> rejection = Optional.empty();
     private boolean everResponded;
     private int failedPolls;
 
@@ -53,6 +54,16 @@ final class MembershipEventTracker implements PrimaryListener {
     public synchronized void onSuperseded(Successor successor) {
         superseded = true;
         listener.accept(MembershipEvent.superseded(successor));
+    }
+
+    @Override
+    public synchronized void onRejected(String message) {
+        rejection = Optional.of(message);
+    }
+
+    /** Returns why the cluster can never accept this instance. */
+    synchronized Optional<String> rejection() {
+        return rejection;
     }
 
     synchronized void observe(MemberStatus status) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.client.Epoch;
@@ -65,6 +66,7 @@ final class Supervisor implements PrimaryListener {
     private Optional<String> endingSignal = Optional.empty();
     private boolean killNow;
     private boolean superseded;
+    private Optional<String> rejection = Optional.empty();
     private boolean serving;
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
@@ -95,6 +97,12 @@ final class Supervisor implements PrimaryListener {
     @Override
     public synchronized void onSuperseded(Successor successor) {
         superseded = true;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void onRejected(String message) {
+        rejection = Optional.of(message);
         notifyAll();
     }
 
@@ -132,6 +140,9 @@ final class Supervisor implements PrimaryListener {
      */
     synchronized int supervise(Membership membership, Runnable onIdle, Runnable beforeStart) {
         while (endingSignal.isEmpty() && !superseded) {
+            if (rejection.isPresent()) {
+                throw MemberOptions.rejection(rejection.get());
+            }
             onIdle.run();
             Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
             lease.ifPresent(leaseDurations::observe);

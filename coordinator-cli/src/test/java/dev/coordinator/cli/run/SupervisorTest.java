@@ -3,6 +3,7 @@ package dev.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
@@ -146,6 +147,20 @@ class SupervisorTest {
         assertThat(ProcessHandle.of(program).filter(ProcessHandle::isAlive)).isEmpty();
         supervisor.onSignal("TERM");
         assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
+    }
+
+    @Test
+    void aRejectionByTheClusterEndsTheRun() {
+        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), UptimeClock.system());
+
+        CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ZERO);
+        supervisor.onRejected("address: too long");
+
+        assertThat(run)
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withCauseInstanceOf(UsageException.class)
+                .withMessageContaining("address: too long");
     }
 
     private static StopTimeBudget ofUnknownPool() {
