@@ -29,11 +29,15 @@ def run_if_due(lease: Lease, name: str, period: int, work: Callable[[int], None]
     def is_open(due: int) -> bool:
         return not any(first <= due <= last for first, last in record["used"])
 
-    if record.get("result") == "running":
+    def note_interruption() -> None:
         logging.warning("%s: the run for %d was interrupted", name, record["due"])
         record.update(result="interrupted", interrupted=record.get("interrupted", 0) + 1, interruptedAt=now)
-    starts = record["next"] <= now and is_open(latest) and now - latest <= CATCH_UP and not restored
-    missed = [due for due in range(record["next"], latest if starts else now + 1, period)[:10000] if is_open(due)]
+
+    if record.get("result") == "running":
+        note_interruption()
+    start = max(latest, record["next"])  # a person may have set `next` to any time
+    starts = record["next"] <= now and is_open(start) and now - start <= CATCH_UP and not restored
+    missed = [due for due in range(record["next"], start if starts else now + 1, period)[:10000] if is_open(due)]
     if missed:
         logging.warning("%s: missed %d runs from %d on", name, len(missed), missed[0])
         record.update(missed=record.get("missed", 0) + len(missed), missedAt=now)
@@ -43,13 +47,18 @@ def run_if_due(lease: Lease, name: str, period: int, work: Callable[[int], None]
         if restored or record != stored:
             commit()
         return
-    commit(due=latest, result="running", used=with_time(record["used"], latest, period))
+    commit(due=start, result="running", used=with_time(record["used"], start, period))
     try:
-        work(latest)
+        work(start)
     except Exception:
-        logging.exception("%s: the run for %d has failed", name, latest)
-        commit(result="interrupted" if lease.must_stop() else "failed")
+        logging.exception("%s: the run for %d has failed", name, start)
+        if lease.must_stop():
+            note_interruption()
+            commit()
+        else:
+            commit(result="failed", failures=record.get("failures", 0) + 1)
     else:
+        record.pop("failures", None)
         commit(result="ok")
 
 
@@ -60,7 +69,8 @@ def parse(text: Optional[str]) -> Record:
     try:
         record: Record = json.loads(text)
         numbers = [record["next"], *(end for first, last in record.get("used", []) for end in (first, last))]
-        numbers += [record.get(field, 0) for field in ("epoch", "missed", "missedAt", "interrupted", "interruptedAt")]
+        optional = ("epoch", "failures", "missed", "missedAt", "interrupted", "interruptedAt")
+        numbers += [record.get(field, 0) for field in optional]
         numbers += [record["due"]] if "result" in record else []
         if all(isinstance(number, int) for number in numbers):
             return record

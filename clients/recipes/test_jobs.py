@@ -2,6 +2,7 @@
 import json
 import unittest
 from typing import Any, List
+from unittest import mock
 
 from coordinator import Member
 from jobs import run_if_due
@@ -49,6 +50,32 @@ class JobsTest(unittest.TestCase):
         self.assertEqual((self.field("interrupted"), self.field("result")), (1, "interrupted"))
         run_if_due(self.lease, "report", 60, stop, START + 120)
         self.assertEqual((self.at(121), self.field("result")), ([], "failed"))
+
+    def test_failures_are_kept_until_a_run_succeeds(self) -> None:
+        seen = []
+
+        def fail(_: int) -> None:
+            seen.append(self.field("failures"))
+            raise ValueError
+
+        self.at(1)
+        for second in (60, 120):
+            run_if_due(self.lease, "report", 60, fail, START + second)
+        self.assertEqual((seen, self.field("failures")), ([None, 1], 2))
+        self.assertEqual((self.at(180), self.field("failures")), ([180], None))
+
+    def test_work_that_raises_during_a_handover_is_counted_as_interrupted(self) -> None:
+        self.at(1)
+        with mock.patch.object(type(self.lease), "must_stop", return_value=True):
+            run_if_due(self.lease, "report", 60, mock.Mock(side_effect=ValueError), START + 60)
+        self.assertEqual(self.at(120), [120])
+        self.assertEqual((self.field("interrupted"), self.field("interruptedAt")), (1, START + 60))
+
+    def test_setting_next_to_the_present_starts_a_run(self) -> None:
+        self.at(1, 60)
+        self.lease.write_checkpoints({"job/report": json.dumps({"next": START + 70, "used": self.field("used")})})
+        self.assertEqual(self.at(71, 72, 120), [60, 70, 120])
+        self.assertIsNone(self.field("missed"))
 
     def test_damaged_record_is_replaced(self) -> None:
         for minute, text in enumerate(["x", "[]", '{"next":"1"}', '{"next":1,"used":[1]}', '{"next":1,"result":"running"}']):

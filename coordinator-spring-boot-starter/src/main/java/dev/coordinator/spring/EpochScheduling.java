@@ -3,7 +3,6 @@ package dev.coordinator.spring;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.spring.MethodSettings.JobAttributes;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -107,20 +106,18 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     zone == null || zone.isEmpty()
                             ? ZoneId.systemDefault()
                             : StringUtils.parseTimeZoneString(zone).toZoneId(),
-                    (schedule, initialDelay) -> schedule(
+                    schedule -> schedule(
                             job.name(),
-                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule)),
-                            initialDelay));
+                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule))));
             registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
         }
 
-        private @Nullable ScheduledTask schedule(String name, RecordedJob job, Duration initialDelay) {
+        private @Nullable ScheduledTask schedule(String name, RecordedJob job) {
             ScheduledTask other = recordedJobs.get(name);
             if (other != null && getScheduledTasks().contains(other)) {
                 throw new IllegalArgumentException("the job '" + name + "' exists already: " + other);
             }
-            ScheduledTask task =
-                    registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond(initialDelay)));
+            ScheduledTask task = registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond()));
             if (task != null) {
                 recordedJobs.put(name, task);
             }

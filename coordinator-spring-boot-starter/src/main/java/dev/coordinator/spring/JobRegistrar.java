@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
@@ -22,8 +22,8 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
-    /** @param target receives the schedule and the initial delay */
-    record Diversion(ZoneId zone, BiFunction<JobSchedule, Duration, @Nullable ScheduledTask> target) {}
+    /** @param target receives the schedule */
+    record Diversion(ZoneId zone, Function<JobSchedule, @Nullable ScheduledTask> target) {}
 
     /** Diverts what the action schedules on this thread. */
     void divert(Diversion to, Runnable action) {
@@ -46,7 +46,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             throw new IllegalArgumentException("the job is never due: " + cron);
         }
         JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());
-        return to.target().apply(schedule, Duration.ZERO);
+        return to.target().apply(schedule);
     }
 
     @Override
@@ -61,6 +61,11 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                     "the fixedDelay of a job must be whole seconds, from 1 s to 366 days, was " + delay.toMillis()
                             + " ms");
         }
-        return to.target().apply(new JobSchedule.FixedDelay(delay), task.getInitialDelayDuration());
+        Duration initialDelay = task.getInitialDelayDuration();
+        if (initialDelay.toDays() > 366) {
+            throw new IllegalArgumentException(
+                    "the initialDelay of a job must be at most 366 days, was " + initialDelay.toDays() + " days");
+        }
+        return to.target().apply(new JobSchedule.FixedDelay(delay, initialDelay));
     }
 }

@@ -5,7 +5,6 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
 import io.micrometer.observation.ObservationRegistry;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -37,12 +36,9 @@ final class RecordedJob extends ScheduledMethodRunnable {
     }
 
     /** Unlike Spring's triggers, it ignores earlier calls, so a clock that is set back doesn't delay it. */
-    static Trigger everySecond(Duration initialDelay) {
-        return context -> context.getClock()
-                .instant()
-                .plus(context.lastScheduledExecution() == null ? initialDelay : Duration.ZERO)
-                .truncatedTo(ChronoUnit.SECONDS)
-                .plusSeconds(1);
+    static Trigger everySecond() {
+        return context ->
+                context.getClock().instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     }
 
     @Override

@@ -61,10 +61,7 @@ final class RecordedJobTest {
                     await().atMost(PATIENCE)
                             .until(() -> membership.fencingToken().orElse(0) == 2);
                     assertThat(record(context)).contains("\"ok\"");
-                    long next = Long.parseLong(record(context).replaceAll(".*\"next\":(\\d+).*", "$1"));
-                    assertThat(Instant.ofEpochSecond(next)
-                                    .atZone(ZoneId.of("Asia/Tokyo"))
-                                    .toLocalTime())
+                    assertThat(next(context).atZone(ZoneId.of("Asia/Tokyo")).toLocalTime())
                             .isEqualTo(LocalTime.of(3, 0));
                     assertThat(report.starts()).hasSize(1);
                 });
@@ -96,6 +93,21 @@ final class RecordedJobTest {
                         await().atMost(PATIENCE).until(() -> record(context).contains("\"failed\"")));
     }
 
+    @Test
+    void initialDelayIsInTheFirstRecordAndDelaysNoRunThatIsDue() {
+        scheduling
+                .withUserConfiguration(Cleanup.class)
+                .withPropertyValues("initial=PT24H")
+                .run(context -> {
+                    await().atMost(PATIENCE)
+                            .ignoreExceptions()
+                            .until(() -> !record(context).isEmpty());
+                    assertThat(next(context)).isAfter(Instant.now().plus(Duration.ofHours(23)));
+                    makeDue(context);
+                    await().atMost(PATIENCE).until(() -> record(context).contains("\"failed\""));
+                });
+    }
+
     static Stream<Arguments> wrongJobs() {
         return Stream.of(
                 Arguments.of(Report.class, "name=a b", "the name of a job must be"),
@@ -103,6 +115,7 @@ final class RecordedJobTest {
                 Arguments.of(Report.class, "window=500ms", "catchUp must be from 1s"),
                 Arguments.of(Report.class, "cron=0 0 0 30 2 *", "never due"),
                 Arguments.of(Cleanup.class, "delay=1500", "whole seconds"),
+                Arguments.of(Cleanup.class, "initial=P400D", "at most 366 days"),
                 Arguments.of(Unscheduled.class, "", "exactly one @Scheduled"),
                 Arguments.of(Twice.class, "", "exactly one @Scheduled"),
                 Arguments.of(Rate.class, "", "needs cron or fixedDelay"),
@@ -141,6 +154,10 @@ final class RecordedJobTest {
         context.getBean(Membership.class)
                 .writeCheckpoints(new Epoch(1), Map.of("job/report", "{\"next\":" + due + "}"));
         return Instant.ofEpochSecond(due);
+    }
+
+    private static Instant next(ApplicationContext context) {
+        return Instant.ofEpochSecond(Long.parseLong(record(context).replaceAll(".*\"next\":(\\d+).*", "$1")));
     }
 
     private static String record(ApplicationContext context) {
@@ -183,7 +200,7 @@ final class RecordedJobTest {
     }
 
     static class Cleanup {
-        @Scheduled(fixedDelayString = "${delay:PT6H}")
+        @Scheduled(fixedDelayString = "${delay:PT6H}", initialDelayString = "${initial:0}")
         @PrimaryOnly(job = "report")
         void run() {
             throw new IllegalStateException("as the test expects");

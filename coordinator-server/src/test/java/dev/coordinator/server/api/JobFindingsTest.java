@@ -91,6 +91,22 @@ final class JobFindingsTest {
     }
 
     @Test
+    void failureIsAFindingAlsoDuringTheNextRun() {
+        Pool pool = write(Map.of("job/broken", record(600, "running", "\"failures\":2")));
+
+        assertThat(pool.getFindingsList()).extracting(Finding::getCheck).containsExactly("job-failed");
+        assertThat(pool.getFindings(0).getText()).contains("job broken has 2 failed runs");
+    }
+
+    @Test
+    void jobWithAFixedDelayIsNotOverdueDuringItsRun() {
+        Pool pool = write(Map.of("job/long", "{\"next\":1700000000,\"due\":1700000000,\"result\":\"running\"}"));
+
+        assertThat(pool.getFindingsList()).isEmpty();
+        assertThat(pool.getJobs(0).hasNextRun()).isFalse();
+    }
+
+    @Test
     void recordsThatCannotBeParsedAreOneFindingAndAreNotQuoted() {
         Map<String, String> values = new HashMap<>();
         for (String text : List.of(

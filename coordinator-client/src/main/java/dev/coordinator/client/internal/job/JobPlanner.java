@@ -67,16 +67,23 @@ final class JobPlanner {
     static JobRecord finish(JobDefinition job, JobRecord started, boolean succeeded, long now) {
         LastRun run = started.run();
         JobRecord record = started.withRun(run.due(), succeeded ? RunResult.OK : RunResult.FAILED, run.repeats());
-        return job.schedule() instanceof JobSchedule.FixedDelay
-                ? record.withNext(record.used().firstOpenAfter(now, job.schedule()))
+        return afterRun(record, job.schedule(), now);
+    }
+
+    /** A fixed delay begins when a run has ended, or when its interruption is noticed. */
+    private static JobRecord afterRun(JobRecord record, JobSchedule schedule, long now) {
+        return schedule instanceof JobSchedule.FixedDelay
+                ? record.withNext(record.used().firstOpenAfter(now, schedule))
                 : record;
     }
 
     /** Nothing is made up without a record: a damaged one may have been that of a finished run. */
     private JobRecord first(Optional<String> damaged) {
         damaged.ifPresent(text -> reports.add("its record was unreadable and is replaced; runs may have been missed"));
-        boolean startsNow = damaged.isEmpty() && schedule instanceof JobSchedule.FixedDelay;
-        return JobRecord.waitingFor(startsNow ? now : schedule.after(now));
+        return JobRecord.waitingFor(
+                damaged.isEmpty() && schedule instanceof JobSchedule.FixedDelay fixed
+                        ? now + fixed.initialDelay().toSeconds()
+                        : schedule.after(now));
     }
 
     private JobRecord advance(JobRecord old, boolean restored) {
@@ -93,6 +100,7 @@ final class JobPlanner {
             reports.add("the run for " + text(run.due()) + " was interrupted, and is not repeated");
             record = record.withRun(run.due(), RunResult.INTERRUPTED, run.repeats())
                     .withTallies(record.missed(), record.interrupted().plus(1, now));
+            record = afterRun(record, schedule, now);
         }
         if (record.used().contains(record.next())) {
             record = record.withNext(record.used().firstOpenAfter(record.next(), schedule));
@@ -121,7 +129,8 @@ final class JobPlanner {
                 .withTallies(record.missed().plus(missed, now), record.interrupted());
         if (starts) {
             long start = latest.getAsLong();
-            return counted.withUsed(start, start, schedule).withRun(start, RunResult.RUNNING, 0);
+            JobRecord running = counted.withUsed(start, start, schedule).withRun(start, RunResult.RUNNING, 0);
+            return schedule instanceof JobSchedule.FixedDelay ? running.withNext(start) : running;
         }
         return restored ? counted.withUsed(record.next(), now, schedule) : counted;
     }
@@ -129,8 +138,11 @@ final class JobPlanner {
     /** Corrects the next due time after a change of the schedule, or after a primary whose clock was ahead. */
     private JobRecord realign(JobRecord record) {
         long next = record.used().firstOpenAfter(now, schedule);
-        if (schedule instanceof JobSchedule.FixedDelay) {
-            next = Math.min(next, record.next());
+        if (schedule instanceof JobSchedule.FixedDelay fixed) {
+            long first = record.run().result() == RunResult.NONE
+                    ? now + fixed.initialDelay().toSeconds()
+                    : now;
+            next = Math.min(Math.max(next, first), record.next());
         } else if (record.missed().at() > now) {
             next = latestInTime(record.used()).orElse(next); // That clock skipped it before its time.
         }

@@ -14,7 +14,8 @@ import java.util.Optional;
 /**
  * Value of the checkpoint of a job. {@code docs/guide/jobs.md} defines its JSON, which nodes and other clients read too.
  *
- * @param next the due time that the job waits for. Each earlier one was started or counted as missed
+ * @param next the due time that the job waits for. Each earlier one was started or counted as missed. During a run with
+ *     a fixed delay it is the time of that run, because the next one is not known yet
  * @param epoch of the primary that wrote it; 0: unknown
  */
 record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used) {
@@ -32,8 +33,13 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
         INTERRUPTED
     }
 
-    /** @param repeats how often it was started again after an interruption */
-    record LastRun(long due, RunResult result, long repeats) {}
+    /**
+     * The latest run that has started.
+     *
+     * @param repeats how often it was started again after an interruption
+     * @param failures number of failed runs since the last one that has succeeded
+     */
+    record LastRun(long due, RunResult result, long repeats, long failures) {}
 
     /** Number of events, and the time when the latest one was noticed. */
     record Tally(long count, long at) {
@@ -49,7 +55,7 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
 
     static JobRecord waitingFor(long next) {
         Tally none = new Tally(0, 0);
-        return new JobRecord(next, 0, new LastRun(0, RunResult.NONE, 0), none, none, UsedTimes.NONE);
+        return new JobRecord(next, 0, new LastRun(0, RunResult.NONE, 0, 0), none, none, UsedTimes.NONE);
     }
 
     JobRecord withNext(long time) {
@@ -61,7 +67,9 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
     }
 
     JobRecord withRun(long due, RunResult result, long repeats) {
-        return new JobRecord(next, epoch, new LastRun(due, result, repeats), missed, interrupted, used);
+        long failures =
+                result == RunResult.OK ? 0 : Math.min(run.failures + (result == RunResult.FAILED ? 1 : 0), MAX_NUMBER);
+        return new JobRecord(next, epoch, new LastRun(due, result, repeats, failures), missed, interrupted, used);
     }
 
     JobRecord withTallies(Tally newMissed, Tally newInterrupted) {
@@ -78,6 +86,7 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
         json.addProperty("epoch", epoch);
         json.addProperty("due", run.due);
         json.addProperty("repeats", run.repeats);
+        json.addProperty("failures", run.failures);
         json.addProperty("missed", missed.count);
         json.addProperty("missedAt", missed.at);
         json.addProperty("interrupted", interrupted.count);
@@ -110,7 +119,11 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
             return Optional.of(new JobRecord(
                     field(json, "next", MAX_TIME),
                     field(json, "epoch", MAX_NUMBER),
-                    new LastRun(field(json, "due", MAX_TIME), result, field(json, "repeats", MAX_NUMBER)),
+                    new LastRun(
+                            field(json, "due", MAX_TIME),
+                            result,
+                            field(json, "repeats", MAX_NUMBER),
+                            field(json, "failures", MAX_NUMBER)),
                     new Tally(field(json, "missed", MAX_NUMBER), field(json, "missedAt", MAX_TIME)),
                     new Tally(field(json, "interrupted", MAX_NUMBER), field(json, "interruptedAt", MAX_TIME)),
                     json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE));

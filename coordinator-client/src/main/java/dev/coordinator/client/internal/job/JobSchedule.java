@@ -15,8 +15,12 @@ public sealed interface JobSchedule {
     /** Returns the first due time after this one. */
     long after(long seconds);
 
-    /** A run is due a fixed time after the end of the last one. */
-    record FixedDelay(Duration delay) implements JobSchedule {
+    /**
+     * A run is due a fixed time after the end of the last one.
+     *
+     * @param initialDelay from the first record of the job to its first run
+     */
+    record FixedDelay(Duration delay, Duration initialDelay) implements JobSchedule {
 
         @Override
         public long after(long seconds) {

@@ -90,6 +90,44 @@ final class JobPlannerTest {
     }
 
     @Test
+    void failuresAreKeptUntilARunSucceeds() {
+        runAt(START);
+        for (int hour = 1; hour <= 2; hour++) {
+            startAt(START + hour * HOUR);
+            finishAt(START + hour * HOUR, false);
+        }
+        startAt(START + 3 * HOUR);
+        assertThat(startAt(START + 4 * HOUR)).as("after an interruption").isPresent();
+        assertThat(stored.orElseThrow()).contains("\"failures\":2");
+        finishAt(START + 4 * HOUR, true);
+        assertThat(stored.orElseThrow()).doesNotContain("failures");
+    }
+
+    @Test
+    void initialDelayCountsFromTheFirstRecordOnly() {
+        job = job(hourAfterEachRun(DAY), DAY, false);
+        assertThat(runAt(START)).isEmpty();
+        epoch++;
+        assertThat(runAt(START + DAY - 1)).isEmpty();
+        assertThat(runAt(START + DAY)).containsExactly(START + DAY);
+        epoch++;
+        assertThat(runAt(START + DAY + HOUR)).containsExactly(START + DAY + HOUR);
+    }
+
+    @Test
+    void withAFixedDelayNothingIsDueDuringARun() {
+        job = job(hourAfterEachRun(0), DAY, false);
+        startAt(START);
+        startAt(START);
+        assertThat(record().next()).isEqualTo(record().run().due());
+
+        assertThat(runAt(START + 5 * HOUR)).isEmpty();
+        assertThat(reports).singleElement().asString().contains("interrupted");
+        assertThat(record().missed().count()).isZero();
+        assertThat(runAt(START + 6 * HOUR)).containsExactly(START + 6 * HOUR);
+    }
+
+    @Test
     void changedScheduleAppliesFromNowAndTheOwedRunIsKept() {
         runAt(START);
         job = job(every(60), DAY, false);
@@ -119,7 +157,7 @@ final class JobPlannerTest {
 
     @Test
     void fixedDelayCountsFromTheEndAlsoAfterAJumpOfTheClock() {
-        job = job(new JobSchedule.FixedDelay(Duration.ofHours(1)), DAY, false);
+        job = job(hourAfterEachRun(0), DAY, false);
         startAt(START);
         assertThat(startAt(START)).contains(START);
         finishAt(START + 100, true);
@@ -259,6 +297,10 @@ final class JobPlannerTest {
     private static JobSchedule every(long seconds) {
         return new JobSchedule.LocalTimes(
                 local -> local.plusSeconds(seconds - local.toEpochSecond(ZoneOffset.UTC) % seconds), ZoneOffset.UTC);
+    }
+
+    private static JobSchedule hourAfterEachRun(long initialDelaySeconds) {
+        return new JobSchedule.FixedDelay(Duration.ofHours(1), Duration.ofSeconds(initialDelaySeconds));
     }
 
     private static JobDefinition job(JobSchedule schedule, long catchUpSeconds, boolean repeats) {

@@ -75,13 +75,19 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles) {
         }
         long next = millis(record, "next");
         long due = millis(record, "due");
+        // A fixed delay begins only after the run.
+        boolean isNextKnown = next != due
+                || result == JobResult.JOB_RESULT_NONE
+                || !record.get("result").getAsString().equalsIgnoreCase("running");
         Job.Builder job = Job.newBuilder()
                 .setName(name)
                 .setResult(result)
-                .setNextRun(Timestamp.newBuilder().setSeconds(next / 1000))
-                .setOverdue(wallMillis - next > pool.settings().leaseTtlMillis() + GRACE_MILLIS)
                 .setMissed(number(record, "missed", MAX_NUMBER))
                 .setInterrupted(number(record, "interrupted", MAX_NUMBER));
+        if (isNextKnown) {
+            job.setNextRun(Timestamp.newBuilder().setSeconds(next / 1000))
+                    .setOverdue(wallMillis - next > pool.settings().leaseTtlMillis() + GRACE_MILLIS);
+        }
         if (result != JobResult.JOB_RESULT_NONE) {
             job.setLastRun(Timestamp.newBuilder().setSeconds(due / 1000));
         }
@@ -106,8 +112,14 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles) {
         if (wallMillis - missedAt < RECENT_MILLIS) {
             troubles.put(JobTrouble.MISSED, tally(name, "missed", job.getMissed(), missedAt));
         }
+        long failures = number(record, "failures", MAX_NUMBER);
         if (result == JobResult.JOB_RESULT_FAILED) {
             troubles.put(JobTrouble.FAILED, "job " + name + ": " + lastRun + " has failed");
+        } else if (failures > 0) {
+            troubles.put(
+                    JobTrouble.FAILED,
+                    "job " + name + " has " + failures + (failures == 1 ? " failed run" : " failed runs")
+                            + ", and none has succeeded since");
         }
         return new JobStatus(job.build(), troubles);
     }
