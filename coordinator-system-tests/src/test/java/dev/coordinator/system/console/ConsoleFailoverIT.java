@@ -31,6 +31,7 @@ final class ConsoleFailoverIT {
             defaults
               mode http
               timeout connect 1s
+              timeout check 30s
               timeout client 60s
               timeout server 60s
               option redispatch

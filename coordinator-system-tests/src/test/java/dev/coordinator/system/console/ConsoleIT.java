@@ -242,10 +242,11 @@ final class ConsoleIT {
         browser.go(node.url() + "/#/pools/" + "%3Cimg%20src%3Dx%20onerror%3D%22window.hacked%3D1%22%3E");
         browser.awaitText("h1", HOSTILE);
         browser.awaitText("article", "This pool does not exist.");
-        browser.log(); // Drops the error about the rejected name.
         assertThat(browser.holds("document.querySelector('img, main script, main iframe')"))
                 .isFalse();
         assertThat(browser.holds("'hacked' in window")).isFalse();
+        browser.go("about:blank"); // The page repeats its request.
+        browser.log(); // Drops the errors about the rejected name.
     }
 
     @Test

@@ -1,7 +1,9 @@
 package dev.coordinator.system.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.NetworkNamespace;
@@ -38,7 +40,12 @@ final class FloatingIpIT {
 
     @BeforeEach
     void createNetwork() throws Exception {
-        InstalledTools.require("arping");
+        Process arping = new ProcessBuilder(InstalledTools.require("arping").toString(), "-V")
+                .redirectErrorStream(true)
+                .start();
+        assumeTrue(
+                new String(arping.getInputStream().readAllBytes(), UTF_8).contains("iputils"),
+                "arping is not that of iputils");
         InstalledTools.require("curl");
         NetworkNamespace.requireRight();
         neighbour = NetworkNamespace.create(folder.resolve("neighbour"));

@@ -27,6 +27,9 @@ public final class Availability {
     /** Probes check in more often than this, so a longer silence is a failure of the cluster. */
     private static final Duration NOTICEABLE = Duration.ofSeconds(1);
 
+    /** After a failure of the whole cluster, a probe may succeed this long before all clients have connected again. */
+    private static final Duration COLD_START = Duration.ofSeconds(5);
+
     private Availability() {}
 
     /** Time without a successful check-in. */
@@ -68,7 +71,9 @@ public final class Availability {
                     .map(Silence::length)
                     .filter(length -> length.compareTo(NOTICEABLE) > 0)
                     .reduce(Duration.ZERO, Duration::plus);
-            if (failed.plus(NOTICEABLE).compareTo(tolerated(settings)) < 0) {
+            boolean wasDown = history.all(Phase.class).stream()
+                    .anyMatch(phase -> phase.serving().isEmpty() && phase.at() > from && phase.at() < ended.at());
+            if (failed.plus(wasDown ? COLD_START : NOTICEABLE).compareTo(tolerated(settings)) < 0) {
                 violations.add(ended + ", although the cluster failed for only " + failed.toMillis() + " ms");
             }
         }
