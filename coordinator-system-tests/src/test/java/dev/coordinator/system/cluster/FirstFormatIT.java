@@ -223,8 +223,11 @@ final class FirstFormatIT {
         return response.body();
     }
 
-    /** Accepts new fields. */
+    /** Accepts new fields. Findings are not stored, and depend on the age of the data. */
     private static void compare(String place, JsonElement expected, JsonElement actual, List<String> differences) {
+        if (place.endsWith(".findings")) {
+            return;
+        }
         if (expected instanceof JsonObject object && actual instanceof JsonObject present) {
             object.entrySet().forEach(field -> {
                 if (present.has(field.getKey())) {
