@@ -127,7 +127,7 @@ final class CheckInHandler implements Route.Handler {
                             () -> finish(json(LongPollResponse.afterTimeout(response, millis))),
                             millis,
                             TimeUnit.MILLISECONDS));
-            longPoll.wakeOnChangeAfter(
+            longPoll.wakeOnChangeFrom(
                     response.getLogIndex(), () -> httpExchange.runInEventLoop(() -> poolChanged(response)));
         }
 

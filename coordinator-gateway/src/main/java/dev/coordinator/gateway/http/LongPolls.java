@@ -167,10 +167,13 @@ public final class LongPolls {
             wake.run();
         }
 
-        /** Runs {@code task} for changes after {@code logIndex}, possibly more than once. */
-        void wakeOnChangeAfter(long logIndex, Runnable task) {
+        /**
+         * Runs {@code task} for changes from {@code logIndex} on, possibly more than once. A change in the check-in's own
+         * entry counts, because a later command of that entry may have made it.
+         */
+        void wakeOnChangeFrom(long logIndex, Runnable task) {
             Runnable ifLater = () -> {
-                if (latest.get() > logIndex) {
+                if (latest.get() >= logIndex) {
                     task.run();
                 }
             };
