@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,10 @@ final class PeerFigures {
 
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 30));
     private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("peers.measured", 15));
+    private static final List<Integer> STREAMS_IN_FLIGHT = Stream.of(
+                    System.getProperty("peers.in-flight", "1,16,64,256,1024").split(","))
+            .map(Integer::valueOf)
+            .toList();
     private static final int POOLS = 1_000;
     private static final int INSTANCES = 3 * POOLS;
     private static final int CONNECTIONS = 4;
@@ -72,7 +77,7 @@ final class PeerFigures {
 
     @Test
     void streams() {
-        for (int inFlight : new int[] {1, 16, 64, 256, 1024}) {
+        for (int inFlight : STREAMS_IN_FLIGHT) {
             double echoes = measure("echo", inFlight, echo(MethodType.BIDI_STREAMING));
             double renewals = measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, List.of(etcd.leader())));
             double checkIns = measure(
