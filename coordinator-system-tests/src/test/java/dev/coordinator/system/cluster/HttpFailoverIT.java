@@ -64,8 +64,11 @@ final class HttpFailoverIT {
         int follower = another(leader);
         assertThat(checkIn(follower, "a", "{}")).contains("ROLE_PRIMARY");
         assertThat(checkIn(follower, "b", "{}")).contains("ROLE_STANDBY");
-        CompletableFuture<HttpResponse<String>> waiting =
-                client.sendAsync(post(follower, "b:checkIn?wait=60s", "{}"), HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<String>> waiting = client.sendAsync(
+                post(follower, "b:checkIn?wait=60s", "{\"address\": \"waits:1\"}"),
+                HttpResponse.BodyHandlers.ofString());
+        // A long poll waits for a shared commit, and fails if the leader dies before that.
+        await().atMost(PATIENCE).until(() -> instances(follower).contains("waits:1"));
         try (BufferedReader events = watch(follower, "")) {
             until(events, "event: synced");
 
@@ -122,6 +125,12 @@ final class HttpFailoverIT {
                         () -> client.send(
                                 post(node, instance + ":checkIn", body), HttpResponse.BodyHandlers.ofString()),
                         response -> response.statusCode() == 200)
+                .body();
+    }
+
+    private String instances(int node) throws IOException, InterruptedException {
+        URI all = URI.create("http://" + nodes.http(node) + "/v1/pools/" + pool + "/instances");
+        return client.send(HttpRequest.newBuilder(all).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 
