@@ -6,7 +6,9 @@ import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.client.Endpoint;
-import dev.coordinator.system.harness.NodeProcesses;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.system.harness.ServerProcess;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
@@ -14,9 +16,9 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Three nodes in processes of their own, to be measured. */
@@ -28,20 +30,22 @@ final class BenchNodes {
 
     private final Path folder;
     private final Map<String, String> environment;
-    private final Map<String, Process> byLog = new HashMap<>();
-    private final NodeProcesses nodes;
+    private final NodeCluster nodes;
 
     /** @param environment additional environment variables of the nodes */
     BenchNodes(Path folder, Map<String, String> environment) throws IOException, InterruptedException {
         this.folder = folder;
         this.environment = environment;
-        this.nodes = NodeProcesses.begin(folder, COUNT, this::launch);
+        this.nodes = ClusterSpec.nodes(COUNT)
+                .withoutHttp()
+                .withEnvironment(environment)
+                .launch(folder);
         try {
             await().atMost(PATIENCE)
                     .until(() -> !addresses(NodeSelection.leader).isEmpty()
                             && addresses(NodeSelection.followers).size() == COUNT - 1);
         } catch (ConditionTimeoutException neverReady) {
-            nodes.killAll();
+            nodes.stop();
             throw neverReady;
         }
     }
@@ -54,9 +58,7 @@ final class BenchNodes {
                         ProcessBuilder.Redirect.appendTo(folder.resolve(log).toFile()));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().putAll(environment);
-        Process process = builder.start();
-        byLog.put(log, process);
-        return process;
+        return builder.start();
     }
 
     List<String> addresses(NodeSelection nodeSelection) {
@@ -73,18 +75,19 @@ final class BenchNodes {
 
     /** Returns a client with this request timeout. */
     ClusterClient connect(Duration timeout) {
-        return new ClusterClient(Endpoint.parseAll(nodes.endpoints()), timeout);
+        return new ClusterClient(Endpoint.parseAll(nodes.endpointList()), timeout);
     }
 
-    NodeProcesses stage() {
+    NodeCluster stage() {
         return nodes;
     }
 
     /** Process ids of the running nodes. */
     List<Long> pids() {
-        return byLog.values().stream()
-                .filter(Process::isAlive)
-                .map(Process::pid)
+        return IntStream.range(0, COUNT)
+                .mapToObj(nodes::process)
+                .filter(ServerProcess::isAlive)
+                .map(process -> process.handle().pid())
                 .toList();
     }
 

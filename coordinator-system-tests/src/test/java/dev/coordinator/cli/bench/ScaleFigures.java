@@ -179,8 +179,7 @@ final class ScaleFigures {
         private void restartFollower(LoadGenerator loadGenerator) throws Exception {
             int follower = IntStream.range(0, 3)
                     .filter(node -> uses().stream()
-                            .anyMatch(use -> !use.leads()
-                                    && use.node().equals(nodes.stage().id(node))))
+                            .anyMatch(use -> !use.leads() && use.node().equals("n" + node)))
                     .findFirst()
                     .orElseThrow();
             CompletableFuture<LatencyRecorder> load = CompletableFuture.supplyAsync(() ->
@@ -189,7 +188,7 @@ final class ScaleFigures {
             await().pollDelay(ABSENCE).atMost(BenchNodes.PATIENCE).until(() -> true);
             long due = applied().stream().max(Long::compare).orElseThrow();
             long begin = System.nanoTime();
-            nodes.stage().startAgain();
+            nodes.stage().launchMissing();
             await().atMost(RETURN).pollInterval(POLL_INTERVAL).until(() -> {
                 List<Long> applied = applied();
                 return applied.size() == 3 && applied.stream().allMatch(index -> index >= due);
@@ -204,7 +203,7 @@ final class ScaleFigures {
         private void restart() throws Exception {
             nodes.stage().killAll();
             long begin = System.nanoTime();
-            nodes.stage().startAgain();
+            nodes.stage().launchMissing();
             await().atMost(RETURN).until(() -> answers());
             print("all killed and started again answer after %s", LatencyFormat.of(System.nanoTime() - begin));
         }

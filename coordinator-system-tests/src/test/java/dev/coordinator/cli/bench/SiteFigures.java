@@ -8,7 +8,8 @@ import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.tls.TestAuthority;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.SslContext;
@@ -56,7 +57,10 @@ final class SiteFigures {
     @Test
     void steadyLoadAndTheDeathOfAFollower() throws Exception {
         for (int instances : SIZES) {
-            ThreeNodes nodes = ThreeNodes.ofSite(Files.createTempDirectory(folder, "nodes"), authority);
+            NodeCluster nodes = ClusterSpec.nodes(3)
+                    .withTls(authority)
+                    .requiringClientCertificates()
+                    .start(Files.createTempDirectory(folder, "nodes"));
             Usage own;
             try (Site site = start(instances, connections(List.of(nodes.endpoints()), nodes.tls())::session, RAMP)) {
                 List<ProcessHandle> processes = IntStream.range(0, 3)
@@ -96,7 +100,10 @@ final class SiteFigures {
     void allConnectAtOnceToNodesThatHaveJustStarted() throws Exception {
         int instances = SIZES.get(SIZES.size() - 1);
         for (int run = 0; run < Integer.getInteger("site.starts", 10); run++) {
-            ThreeNodes nodes = ThreeNodes.ofSite(Files.createTempDirectory(folder, "nodes"), authority);
+            NodeCluster nodes = ClusterSpec.nodes(3)
+                    .withTls(authority)
+                    .requiringClientCertificates()
+                    .start(Files.createTempDirectory(folder, "nodes"));
             try (Site site =
                     start(instances, connections(List.of(nodes.endpoints()), nodes.tls())::session, Duration.ZERO)) {
                 long failed = site.run(PATIENCE, totals -> totals.served() == instances, part -> {})

@@ -83,7 +83,7 @@ class AgentIT {
         try (var left = Files.list(sockets)) {
             assertThat(left).isEmpty();
         }
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
     }
 
     /** The node whose address is the last one in the agent's log. */

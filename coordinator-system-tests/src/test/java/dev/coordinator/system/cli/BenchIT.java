@@ -34,12 +34,12 @@ class BenchIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterFixture(folder, 1);
-        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        cli = new ClusterCli(cluster, cluster.nodes().endpointList());
     }
 
     @BeforeEach
     void startMissingNodeWithoutPools() throws Exception {
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
         await().atMost(ClusterFixture.PATIENCE).until(() -> cluster.run("bench", "clean") == 0);
     }
 
@@ -67,7 +67,7 @@ class BenchIT {
             assertThat(number(closed, "answered")).isGreaterThan(8);
             assertThat(number(closed, "failed")).isZero();
         }
-        String http = cluster.nodes().http();
+        String http = cluster.nodes().http(0);
         JsonObject byHttp = bench(
                 "check-ins",
                 "--by",

@@ -8,6 +8,7 @@ import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
 import dev.coordinator.cli.cycle.CycleHttp;
 import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,11 @@ class CycleIT {
     static void start() throws Exception {
         InstalledTools.require("python3");
         cluster = new ClusterFixture(
-                folder, 3, Map.of("COORDINATOR_API_ACCESS", accessFile().toString()));
+                folder,
+                ClusterSpec.nodes(3)
+                        .withoutHttp()
+                        .withEnvironment(
+                                Map.of("COORDINATOR_API_ACCESS", accessFile().toString())));
         cluster.start("host.log", "agent", "--cycle-socket", socket("host"));
         sidecar = startSidecar();
         for (String pool : POOLS) {

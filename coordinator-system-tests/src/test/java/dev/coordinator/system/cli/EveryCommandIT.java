@@ -9,7 +9,7 @@ import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.TerminalResult;
 import dev.coordinator.system.harness.ClusterCli.Typed;
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.system.harness.NodeProcesses;
+import dev.coordinator.system.harness.NodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ class EveryCommandIT {
         list(new Coordctl(ProcessEnvironment.current()).fullCommandLine());
         Files.deleteIfExists(SEEN);
         cluster = new ClusterFixture(folder, 3);
-        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         await().atMost(ClusterFixture.PATIENCE).until(() -> cli.run("pools").status() == 0);
     }
 
@@ -197,7 +197,7 @@ class EveryCommandIT {
     }
 
     private void changesTheNodes() throws Exception {
-        NodeProcesses nodes = cluster.nodes();
+        NodeCluster nodes = cluster.nodes();
         int fourth = nodes.startJoining();
         int fifth = nodes.startJoining();
         List<String> addressed = List.of("--api", nodes.api(fourth), "--raft", nodes.raft(fourth), "--timeout", "40s");

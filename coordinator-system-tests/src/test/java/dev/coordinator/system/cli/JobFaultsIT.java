@@ -147,11 +147,11 @@ final class JobFaultsIT {
         int node = Integer.parseInt(leader);
         if (leaderFaults++ % 10 == 0) {
             cluster.nodes().kill(node);
-            cluster.nodes().startAgain();
+            cluster.nodes().launchMissing();
         } else {
-            cluster.nodes().signal(node, "STOP");
+            cluster.nodes().process(node).signal("STOP");
             pass(1_300);
-            cluster.nodes().signal(node, "CONT");
+            cluster.nodes().process(node).signal("CONT");
         }
     }
 
@@ -211,7 +211,7 @@ final class JobFaultsIT {
 
     private Process launch(int instance) throws IOException {
         return cluster.started(ClusterFixture.withCleanEnvironment(
-                        Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpoints()),
+                        Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpointList()),
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

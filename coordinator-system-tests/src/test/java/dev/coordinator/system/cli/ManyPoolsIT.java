@@ -63,7 +63,7 @@ class ManyPoolsIT {
     @BeforeEach
     void start() throws Exception {
         cluster = new ClusterFixture(folder, 3);
-        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         await().atMost(ClusterFixture.PATIENCE).until(() -> cli.run("pools").status() == 0);
     }
 
@@ -97,7 +97,7 @@ class ManyPoolsIT {
 
         run("apply", "-f", Files.writeString(file, text).toString());
 
-        try (Coordinator client = Coordinator.connect(cluster.nodes().endpoints())) {
+        try (Coordinator client = Coordinator.connect(cluster.nodes().endpointList())) {
             Membership stating = client.join(Member.of("stated", "app").leaseTtl(Duration.ofMinutes(7)));
             await().atMost(ClusterFixture.PATIENCE).until(stating::isRegistered);
             assertThat(run("pool", "stated", "-o", "json")).contains("\"420000\"");
@@ -113,7 +113,7 @@ class ManyPoolsIT {
                 .limit(POOLS)
                 .toList();
         for (int host = 0; host < HOSTS; host++) {
-            Coordinator client = Coordinator.connect(cluster.nodes().endpoints());
+            Coordinator client = Coordinator.connect(cluster.nodes().endpointList());
             clients.add(client);
             List<Membership> joined = new ArrayList<>();
             for (int pool = 0; pool < POOLS; pool++) {

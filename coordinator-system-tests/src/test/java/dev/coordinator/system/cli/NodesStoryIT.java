@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.Result;
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.system.harness.NodeProcesses;
+import dev.coordinator.system.harness.NodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,14 +35,14 @@ class NodesStoryIT {
     private Path folder;
 
     private ClusterFixture cluster;
-    private NodeProcesses nodes;
+    private NodeCluster nodes;
     private ClusterCli cli;
 
     @BeforeEach
     void start() throws Exception {
         cluster = new ClusterFixture(folder, 3);
         nodes = cluster.nodes();
-        cli = new ClusterCli(cluster, nodes.endpoints());
+        cli = new ClusterCli(cluster, nodes.endpointList());
         cluster.pool(POOL, "60s");
         cluster.start("app-a.log", "join", POOL, "app-a");
         await().atMost(ClusterFixture.PATIENCE)
@@ -84,9 +84,9 @@ class NodesStoryIT {
         String other = "n" + (node + 1) % 3;
         Result refused = cli.run("cluster", "drain", other);
         assertThat(refused.status()).as(refused.toString()).isEqualTo(5);
-        assertThat(nodes.stop(node)).isEqualTo(143);
+        assertThat(nodes.process(node).stop()).isEqualTo(143);
         seesThatOneIsDown(leader);
-        nodes.startAgain();
+        nodes.launchMissing();
         awaitReachable(3);
     }
 
@@ -175,7 +175,7 @@ class NodesStoryIT {
     }
 
     private void moves(int node) throws Exception {
-        nodes.moveElsewhere(node);
+        nodes.node(node).moveElsewhere();
 
         cli.runOk("cluster", "move", "n4", "--api", nodes.api(node), "--raft", nodes.raft(node));
 
@@ -221,9 +221,9 @@ class NodesStoryIT {
                 "--out",
                 whole.toString(),
                 "--config",
-                nodes.configuration(0).toString(),
+                nodes.node(0).configuration().toString(),
                 "--log",
-                cluster.file(NodeProcesses.log(0)).toString());
+                nodes.node(0).log().toString());
         nodes.killAll();
         Result without = cli.run("debug", "bundle", "--out", withoutNodes.toString());
 

@@ -37,7 +37,7 @@ class PauseAndCordonIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterFixture(folder, 3);
-        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         cluster.pool(POOL, "10m");
     }
 

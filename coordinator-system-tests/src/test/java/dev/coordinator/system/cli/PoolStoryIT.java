@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.Result;
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.system.harness.NodeProcesses;
+import dev.coordinator.system.harness.NodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,13 +40,13 @@ class PoolStoryIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ClusterFixture(folder, 3);
-        cli = new ClusterCli(cluster, cluster.nodes().endpoints());
+        cli = new ClusterCli(cluster, cluster.nodes().endpointList());
     }
 
     /** Each test has a pool of its own. */
     @BeforeEach
     void startMissingNodesAndJoin(TestInfo test) throws Exception {
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
         pool = test.getTestMethod().orElseThrow().getName();
         cluster.pool(pool, "20s");
         for (String instance : List.of("app-a", "app-b", "app-c")) {
@@ -210,14 +210,14 @@ class PoolStoryIT {
         long forgotten = epoch();
         verifies(backup, saved);
         cluster.nodes().killAll();
-        NodeProcesses fresh = restoresAsPrinted(backup);
+        NodeCluster fresh = restoresAsPrinted(backup);
 
-        ClusterCli later = new ClusterCli(cluster, fresh.endpoints());
+        ClusterCli later = new ClusterCli(cluster, fresh.endpointList());
         await().atMost(ClusterFixture.PATIENCE).until(() -> later.run("status").status() == 0);
         JsonObject quiet = later.runJson("pool", pool).getAsJsonObject("pool");
         assertThat(text(quiet, "state")).isEqualTo("POOL_STATE_QUIET");
         assertThat(quiet.has("primary")).isFalse();
-        cluster.start("app-d.log", "--endpoints", fresh.endpoints(), "join", pool, "app-d");
+        cluster.start("app-d.log", "--endpoints", fresh.endpointList(), "join", pool, "app-d");
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> Files.readString(cluster.file("app-d.log")).contains("STANDBY"));
         later.runOk("failover", pool, "--unsafe-now", "--yes");
@@ -226,7 +226,7 @@ class PoolStoryIT {
         assertThat(changes(later).map(change -> text(change, "kind") + " " + text(change, "epoch")))
                 .containsSubsequence("CHANGE_KIND_GRANTED " + saved, "CHANGE_KIND_QUIETED " + saved)
                 .doesNotContain("CHANGE_KIND_GRANTED " + forgotten);
-        fresh.killAll();
+        fresh.stop();
     }
 
     private void verifies(Path backup, long epoch) throws Exception {
@@ -240,7 +240,7 @@ class PoolStoryIT {
     }
 
     /** Runs the commands that {@code backup restore} prints, in their order. */
-    private NodeProcesses restoresAsPrinted(Path backup) throws Exception {
+    private NodeCluster restoresAsPrinted(Path backup) throws Exception {
         List<String> commands = cli.runOk("backup", "restore", backup.toString())
                 .lines()
                 .map(String::strip)

@@ -144,7 +144,7 @@ final class RunCheckpointsIT {
     /** Sends a POST request, or without a body a GET request. */
     private static String http(String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + cluster.nodes().http() + path))
+                        URI.create("http://" + cluster.nodes().http(0) + path))
                 .method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body))
                 .header("Content-Type", "application/json")
                 .version(HttpClient.Version.HTTP_1_1)

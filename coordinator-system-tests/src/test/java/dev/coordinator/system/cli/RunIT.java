@@ -152,7 +152,7 @@ class RunIT {
         ProgramRun before = cluster.programs(pool).get(0);
         assertThat(before.last()).isBetween(killed, killed + LEASE);
         assertThat(run.isAlive()).isTrue();
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
 
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
         run.destroy();
@@ -301,7 +301,7 @@ class RunIT {
 
     private static int inBash(String line) throws Exception {
         return cluster.started(ClusterFixture.withCleanEnvironment(
-                                Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpoints()), "bash", "-c", line)
+                                Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpointList()), "bash", "-c", line)
                         .redirectErrorStream(true)
                         .redirectOutput(cluster.file("bash.log").toFile()))
                 .waitFor();

@@ -78,7 +78,7 @@ class RunThreeNodesIT {
         cluster.nodes().kill(old);
         awaitRenewal();
         assertThat(awaitLeader()).isNotEqualTo(old);
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
 
         assertThat(cluster.programs(pool)).hasSize(1);
         assertThat(before.isAlive()).isTrue();
@@ -94,7 +94,7 @@ class RunThreeNodesIT {
         ProgramRun before = cluster.awaitProgram(pool, 0);
 
         cluster.nodes().killAll();
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
         awaitRenewal();
 
         assertThat(cluster.programs(pool)).hasSize(1);
@@ -127,7 +127,7 @@ class RunThreeNodesIT {
         assertThat(last).isBetween(killed + lease / 2, killed + lease);
         assertThat(cluster.programs(other).get(0).last()).isBetween(killed + lease * 0.6, killed + lease);
         obedient.destroy();
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
         run.destroy();
         assertThat(run.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
@@ -148,7 +148,7 @@ class RunThreeNodesIT {
 
         assertThat(after.epoch()).isGreaterThan(before.epoch());
         assertThat(before.isAlive()).isFalse();
-        cluster.nodes().startAgain();
+        cluster.nodes().launchMissing();
         ClusterFixture.signal("CONT", frozen.pid());
         stop(rival, 3);
         assertThat(cluster.awaitProgramOf("a", pool, after).epoch()).isGreaterThan(after.epoch());
@@ -168,7 +168,7 @@ class RunThreeNodesIT {
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> Files.readString(watched).contains("CHANGE_KIND_GRANTED"));
 
-        cluster.nodes().signal(0, "STOP"); // The first endpoint, which was asked first.
+        cluster.nodes().process(0).signal("STOP"); // The first endpoint, which was asked first.
         try {
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() -> Files.readString(watched)
@@ -177,7 +177,7 @@ class RunThreeNodesIT {
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() -> Files.readString(watched).contains("CHANGE_KIND_VACATED"));
         } finally {
-            cluster.nodes().signal(0, "CONT");
+            cluster.nodes().process(0).signal("CONT");
         }
         watch.destroy();
         watch.waitFor();

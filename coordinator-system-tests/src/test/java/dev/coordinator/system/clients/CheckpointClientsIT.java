@@ -7,7 +7,8 @@ import com.google.gson.JsonObject;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,9 +58,9 @@ final class CheckpointClientsIT {
                 .as(output())
                 .isTrue();
 
-        try (DevNode node = DevNode.start(folder, "checkpoint-clients");
-                Coordinator coordinator = Coordinator.connect(node.grpcAddress())) {
-            await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
+        try (TestNode node = ClusterSpec.embedded("checkpoint-clients").startOne(folder);
+                Coordinator coordinator = Coordinator.connect(node.api())) {
+            await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
             Membership first = coordinator.join(MEMBER);
             first.whilePrimary(epoch -> {
                 try {
@@ -84,18 +85,18 @@ final class CheckpointClientsIT {
             await().atMost(PATIENCE).until(last::isPrimary);
             assertThat(last.checkpoints(last.lease().orElseThrow().epoch()).values())
                     .isEqualTo(Map.of("count", "4"));
-            assertThat(node.read("/v1/pools/counter/history").toString())
+            assertThat(node.rest().read("/v1/pools/counter/history").toString())
                     .contains("CAUSE_LEFT")
                     .doesNotContain("EXPIRED");
             await().atMost(PATIENCE).until(() -> processes.stream().noneMatch(Process::isAlive));
         }
     }
 
-    private static void assertStatesLeaseAndSpreads(DevNode node) throws IOException, InterruptedException {
-        JsonObject pool = node.read("/v1/pools/counter").getAsJsonObject("pool");
+    private static void assertStatesLeaseAndSpreads(TestNode node) throws IOException, InterruptedException {
+        JsonObject pool = node.rest().read("/v1/pools/counter").getAsJsonObject("pool");
         assertThat(pool.getAsJsonObject("settings").get("leaseTtlMs").getAsLong())
                 .isEqualTo(20_000);
-        assertThat(node.read("/v1/pools/counter/instances/a").toString())
+        assertThat(node.rest().read("/v1/pools/counter/instances/a").toString())
                 .contains("\"priority\":" + MEMBER.effectivePriority() + ",");
     }
 

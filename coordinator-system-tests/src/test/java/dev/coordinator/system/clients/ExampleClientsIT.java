@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import dev.coordinator.system.clients.ExampleClient.Instance;
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class ExampleClientsIT {
     @TempDir
     private static Path nodeFolder;
 
-    private static DevNode node;
+    private static TestNode node;
 
     @TempDir
     Path folder;
@@ -39,8 +40,8 @@ final class ExampleClientsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        node = DevNode.start(nodeFolder, "example-clients");
-        await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
+        node = ClusterSpec.embedded("example-clients").startOne(nodeFolder);
+        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
     }
 
     @AfterAll
@@ -60,7 +61,7 @@ final class ExampleClientsIT {
     void standbyTakesOverWhenThePrimaryDiesIsAskedToStopLeavesOrIsReplaced(ExampleClient client) throws Exception {
         List<String> command = client.command(folder);
         pool = client.name();
-        node.send("PATCH", path("/settings"), "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
+        node.rest().send("PATCH", path("/settings"), "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
         Instance first = starts(command, "a");
         await().atMost(PATIENCE).until(first::isPrimary);
         Instance second = starts(command, "b");
@@ -89,7 +90,7 @@ final class ExampleClientsIT {
         assertThat(second.exitValue()).isEqualTo(1);
         assertThat(second.last()).isEqualTo("standby");
         assertThat(second.output()).contains("another run has replaced this instance");
-        assertThat(node.read(path("")).getAsJsonObject("pool").getAsJsonArray("alarms"))
+        assertThat(node.rest().read(path("")).getAsJsonObject("pool").getAsJsonArray("alarms"))
                 .isEmpty();
     }
 
@@ -100,7 +101,7 @@ final class ExampleClientsIT {
                 .ignoreExceptions()
                 .until(() -> {
                     if (!successor.isPrimary()) {
-                        node.send("POST", path(":switchOver"), "{\"to\": \"a\"}");
+                        node.rest().send("POST", path(":switchOver"), "{\"to\": \"a\"}");
                     }
                     return successor.isPrimary();
                 });
@@ -119,11 +120,11 @@ final class ExampleClientsIT {
     }
 
     private void awaitStandby(String id) {
-        await().atMost(PATIENCE).until(() -> node.passesProbe(path("/instances/" + id + ":standby")));
+        await().atMost(PATIENCE).until(() -> node.rest().passesProbe(path("/instances/" + id + ":standby")));
     }
 
     private String causeOfTheLastGrant() throws IOException, InterruptedException {
-        for (var change : node.read(path("/history?newestFirst=true")).getAsJsonArray("changes")) {
+        for (var change : node.rest().read(path("/history?newestFirst=true")).getAsJsonArray("changes")) {
             JsonObject each = change.getAsJsonObject();
             if (each.get("kind").getAsString().equals("CHANGE_KIND_GRANTED")) {
                 return each.get("cause").getAsString();

@@ -3,7 +3,8 @@ package dev.coordinator.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ final class ExampleTimerIT {
     @TempDir
     private static Path nodeFolder;
 
-    private static DevNode node;
+    private static TestNode node;
 
     @TempDir
     Path folder;
@@ -38,11 +39,11 @@ final class ExampleTimerIT {
     private String pool = "demo";
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws Exception {
         InstalledTools.require("curl");
         InstalledTools.require("jq");
-        node = DevNode.start(nodeFolder);
-        await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
+        node = ClusterSpec.embedded("dev-node").startOne(nodeFolder);
+        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
     }
 
     @AfterAll
@@ -68,7 +69,7 @@ final class ExampleTimerIT {
         assertThat(mayRun("x", 120)).isEqualTo("1: ");
         assertThat(mayRun("y", 60)).isEqualTo("1: ");
 
-        node.send("POST", "/v1/pools/demo/instances/x:leave", "{}");
+        node.rest().send("POST", "/v1/pools/demo/instances/x:leave", "{}");
         assertThat(checksIn("y")).startsWith("0: ");
         assertThat(mayRun("y", 60)).startsWith("0: ").isNotEqualTo("0: ");
         assertThat(checksIn("x")).startsWith("0: ");
@@ -77,7 +78,7 @@ final class ExampleTimerIT {
         node.close();
         assertThat(checksIn("y")).startsWith("1: ");
         assertThat(mayRun("y", 60)).startsWith("0: ");
-        node.startAgain();
+        node.start();
     }
 
     @Test
@@ -88,7 +89,7 @@ final class ExampleTimerIT {
         assertThat(checksIn("x")).startsWith("0: ");
         assertThat(runsTheJob()).matches("0: job --token [1-9][0-9]* \\(2\\)");
 
-        node.send("POST", "/v1/pools/nightly/instances/x:leave", "{}");
+        node.rest().send("POST", "/v1/pools/nightly/instances/x:leave", "{}");
         checksIn("y");
         assertThat(checksIn("x")).startsWith("0: ");
         assertThat(runsTheJob()).isEqualTo("0: ");

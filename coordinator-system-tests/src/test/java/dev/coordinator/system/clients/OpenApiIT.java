@@ -3,7 +3,8 @@ package dev.coordinator.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,11 +67,12 @@ final class OpenApiIT {
                 folder.resolve("api.d.ts").toString());
         run(tool("tsc").toString(), "--project", folder.toString());
 
-        try (DevNode node = DevNode.start(folder)) {
-            await().atMost(Duration.ofSeconds(30)).until(node::isReady);
+        try (TestNode node = ClusterSpec.embedded("dev-node").startOne(folder)) {
+            await().atMost(Duration.ofSeconds(30)).until(node.rest()::isReady);
             run("node", folder.resolve("out").resolve("check-in.js").toString(), node.url());
 
-            assertThat(node.read("/v1/pools/generated/instances/a")
+            assertThat(node.rest()
+                            .read("/v1/pools/generated/instances/a")
                             .getAsJsonObject("instance")
                             .get("role")
                             .getAsString())

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class RecipesIT {
     @TempDir
     private static Path nodeFolder;
 
-    private static DevNode node;
+    private static TestNode node;
 
     @TempDir
     Path folder;
@@ -67,13 +68,14 @@ final class RecipesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        node = DevNode.start(nodeFolder, "recipes");
-        await().atMost(PATIENCE).ignoreExceptions().until(node::isReady);
+        node = ClusterSpec.embedded("recipes").startOne(nodeFolder);
+        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
         for (String pool : List.of("nightly", "schema", "orders", "gateway", "reports")) {
-            node.send(
-                    "PATCH",
-                    "/v1/pools/" + pool + "/settings",
-                    "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
+            node.rest()
+                    .send(
+                            "PATCH",
+                            "/v1/pools/" + pool + "/settings",
+                            "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
         }
     }
 
@@ -92,7 +94,8 @@ final class RecipesIT {
     @Test
     void nightlyJobIsDoneOnceAlthoughTheFirstHostDies() throws Exception {
         createDatabase();
-        long epoch = node.send("POST", "/v1/pools/nightly/instances/dead:checkIn", "{}")
+        long epoch = node.rest()
+                .send("POST", "/v1/pools/nightly/instances/dead:checkIn", "{}")
                 .get("epoch")
                 .getAsLong();
 
@@ -119,7 +122,8 @@ final class RecipesIT {
 
         await().atMost(PATIENCE).until(() -> !reports(second).isEmpty());
         assertThat(reports(second)).doesNotContainAnyElementsOf(reports(first));
-        JsonObject job = node.read("/v1/pools/reports")
+        JsonObject job = node.rest()
+                .read("/v1/pools/reports")
                 .getAsJsonObject("pool")
                 .getAsJsonArray("jobs")
                 .get(0)
@@ -153,7 +157,7 @@ final class RecipesIT {
     void ordersAreBookedOnceAndInOrderWhileConsumersFreezeAndDie() throws Exception {
         createDatabase();
         Process first = python("consume.py", "a");
-        await().atMost(PATIENCE).until(() -> node.passesProbe("/v1/pools/orders/instances/a:primary"));
+        await().atMost(PATIENCE).until(() -> node.rest().passesProbe("/v1/pools/orders/instances/a:primary"));
         Process second = python("consume.py", "b");
         freezeOutsideOfATransaction(first);
 
@@ -183,7 +187,7 @@ final class RecipesIT {
                 .isZero();
         List<Integer> ports = FreePorts.draw(3);
         Process first = start("node", program.toString(), "a", ports.get(0).toString());
-        await().atMost(PATIENCE).until(() -> node.passesProbe("/v1/pools/gateway/instances/a:primary"));
+        await().atMost(PATIENCE).until(() -> node.rest().passesProbe("/v1/pools/gateway/instances/a:primary"));
         start("node", program.toString(), "b", ports.get(1).toString());
         String configuration = Files.readString(Path.of("..", "deploy", "balancers", "haproxy.cfg"))
                 .replace("/pools/demo/", "/pools/gateway/")

@@ -9,7 +9,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.server.tls.TestAuthority;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -51,11 +52,14 @@ final class AccessIT {
     @TempDir
     static Path folder;
 
-    private static ThreeNodes nodes;
+    private static NodeCluster nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ThreeNodes.guarded(folder, new TestAuthority("An authority"), rules("first"));
+        nodes = ClusterSpec.nodes(3)
+                .withTls(new TestAuthority("An authority"))
+                .withAccessRules(rules("first"))
+                .start(folder);
     }
 
     @BeforeEach

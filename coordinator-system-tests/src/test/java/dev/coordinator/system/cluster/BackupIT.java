@@ -8,8 +8,9 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.system.harness.Backups;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.FailOverRequest;
@@ -20,7 +21,7 @@ import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Role;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,13 +48,13 @@ final class BackupIT {
     @TempDir
     Path folder;
 
-    private ThreeNodes old;
+    private NodeCluster old;
     private Optional<ServerProcess> alone = Optional.empty();
     private final AtomicLong highestEpoch = new AtomicLong();
 
     @BeforeEach
     void start() throws Exception {
-        old = ThreeNodes.start(Files.createDirectory(folder.resolve("old")));
+        old = ClusterSpec.nodes(3).start(Files.createDirectory(folder.resolve("old")));
     }
 
     @AfterEach
@@ -108,7 +109,7 @@ final class BackupIT {
         Backups.save(old.channel(0), later);
         Path configuration = folder.resolve("fresh.yaml");
         String text = Files.readString(folder.resolve("old/n0.yaml"));
-        String clusterId = "three-nodes-\\d+";
+        String clusterId = old.clusterId();
         Path data = folder.resolve("fresh");
         text = text.replace(folder.resolve("old/n0").toString(), data.toString());
 
@@ -134,7 +135,7 @@ final class BackupIT {
     }
 
     /** Kills all nodes once each has applied this index. */
-    private static void killAll(ThreeNodes cluster, long index) throws InterruptedException {
+    private static void killAll(NodeCluster cluster, long index) throws InterruptedException {
         for (int node = 0; node < 3; node++) {
             int asked = node;
             await().atMost(PATIENCE)
@@ -147,7 +148,7 @@ final class BackupIT {
         }
     }
 
-    private void assertNothingIsGrantedUntilUnsafeNow(ManagedChannel channel) {
+    private void assertNothingIsGrantedUntilUnsafeNow(Channel channel) {
         assertThat(highestEpoch.get()).isPositive();
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
@@ -169,7 +170,7 @@ final class BackupIT {
         assertThat(granted.getEpoch()).isGreaterThan(highestEpoch.get()).isGreaterThan(1_000_000_000_000_000L);
     }
 
-    private CheckInResponse checkIn(ManagedChannel channel, String pool, long seq) {
+    private CheckInResponse checkIn(Channel channel, String pool, long seq) {
         CheckInResponse answer = LeaseServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .checkIn(CheckInRequest.newBuilder()
@@ -182,14 +183,14 @@ final class BackupIT {
         return answer;
     }
 
-    private static Pool pool(ManagedChannel channel) {
+    private static Pool pool(Channel channel) {
         return PoolServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .getPool(GetPoolRequest.newBuilder().setPool("pool-1").build())
                 .getPool();
     }
 
-    private ManagedChannel beginAlone(Path configurationBefore, Path file) throws Exception {
+    private Channel beginAlone(Path configurationBefore, Path file) throws Exception {
         Path home = Files.createDirectory(folder.resolve("alone"));
         Path configuration = home.resolve("n2.yaml");
         List<String> lines = new ArrayList<>(Files.readAllLines(configurationBefore));
@@ -197,7 +198,7 @@ final class BackupIT {
         Files.writeString(
                 configuration,
                 String.join("\n", lines)
-                        .replaceFirst("three-nodes-\\d+", CommandRun.newClusterId(file))
+                        .replaceFirst(old.clusterId(), CommandRun.newClusterId(file))
                         .replace(
                                 folder.resolve("old/n2").toString(),
                                 home.resolve("n2").toString()));

@@ -7,7 +7,8 @@ import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.DevCommand.TemporaryFolder;
 import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,11 +29,11 @@ final class BootstrapIT {
     @TempDir
     Path folder;
 
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     @AfterEach

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.system.harness.Backups;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -42,20 +43,21 @@ final class CheckpointsIT {
     @TempDir
     Path folder;
 
-    private final List<ThreeNodes> clusters = new ArrayList<>();
+    private final List<NodeCluster> clusters = new ArrayList<>();
     private long seq;
 
     @AfterEach
     void stop() throws Exception {
-        for (ThreeNodes cluster : clusters) {
+        for (NodeCluster cluster : clusters) {
             cluster.stop();
         }
     }
 
     @Test
     void theNextPrimaryReceivesEveryConfirmedWrite() throws Exception {
-        ThreeNodes nodes =
-                ThreeNodes.with(Files.createDirectory(folder.resolve("old")), "raft: {snapshot_interval: 10s}\n");
+        NodeCluster nodes = ClusterSpec.nodes(3)
+                .withRaft("snapshot_interval: 10s")
+                .start(Files.createDirectory(folder.resolve("old")));
         clusters.add(nodes);
         int follower = (nodes.awaitLeader() + 1) % 3;
         long epoch =
@@ -95,8 +97,9 @@ final class CheckpointsIT {
         Path backup = folder.resolve("state.backup");
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> Backups.save(nodes.channel(0), backup));
         nodes.stop();
-        ThreeNodes restored = ThreeNodes.restored(
-                Files.createDirectory(folder.resolve("new")), CommandRun.newClusterId(backup), backup);
+        NodeCluster restored = ClusterSpec.nodes(3)
+                .restoredFrom(backup, CommandRun.newClusterId(backup))
+                .start(Files.createDirectory(folder.resolve("new")));
         clusters.add(restored);
         assertThat(retried(() -> CheckpointServiceGrpc.newBlockingStub(restored.channel(0))
                                 .withDeadlineAfter(10, TimeUnit.SECONDS)
@@ -110,7 +113,8 @@ final class CheckpointsIT {
                         .build());
     }
 
-    private CheckInResponse write(ThreeNodes nodes, int node, CheckInRequest.Builder request, long epoch, String name) {
+    private CheckInResponse write(
+            NodeCluster nodes, int node, CheckInRequest.Builder request, long epoch, String name) {
         CheckInResponse response = checkIn(
                 nodes,
                 node,
@@ -137,7 +141,7 @@ final class CheckpointsIT {
         }
     }
 
-    private static String metrics(ThreeNodes nodes, int node) throws Exception {
+    private static String metrics(NodeCluster nodes, int node) throws Exception {
         URI page = URI.create("http://" + nodes.http(node) + "/metrics");
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(page).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString())
@@ -148,7 +152,7 @@ final class CheckpointsIT {
         return CheckInRequest.newBuilder().setPool(POOL).setInstanceId(instance).setIncarnation(7);
     }
 
-    private CheckInResponse checkIn(ThreeNodes nodes, int node, CheckInRequest.Builder request) {
+    private CheckInResponse checkIn(NodeCluster nodes, int node, CheckInRequest.Builder request) {
         return retried(() -> LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .checkIn(request.setSeq(++seq).build()));

@@ -10,7 +10,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Consistency;
@@ -45,13 +46,13 @@ final class ClusterIT {
     @TempDir
     static Path folder;
 
-    private static ThreeNodes nodes;
+    private static NodeCluster nodes;
 
     private String pool = "";
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     /** Each test has pools of its own. */

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.dns.Dig;
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -17,19 +18,19 @@ final class DnsIT {
 
     @Test
     void nameFollowsThePrimary(@TempDir Path folder) throws Exception {
-        try (DevNode node = DevNode.start(folder)) {
-            await().atMost(Duration.ofSeconds(30)).until(node::isReady);
-            node.send("POST", INSTANCE + "a:checkIn", "{\"address\": \"10.0.0.7:80\"}");
+        try (TestNode node = ClusterSpec.embedded("dev-node").startOne(folder)) {
+            await().atMost(Duration.ofSeconds(30)).until(node.rest()::isReady);
+            node.rest().send("POST", INSTANCE + "a:checkIn", "{\"address\": \"10.0.0.7:80\"}");
             assertThat(primary(node)).isEqualTo("10.0.0.7");
 
-            node.send("POST", INSTANCE + "a:leave", "{}");
-            node.send("POST", INSTANCE + "b:checkIn", "{\"address\": \"10.0.0.8:80\"}");
+            node.rest().send("POST", INSTANCE + "a:leave", "{}");
+            node.rest().send("POST", INSTANCE + "b:checkIn", "{\"address\": \"10.0.0.8:80\"}");
             assertThat(primary(node)).isEqualTo("10.0.0.8");
         }
     }
 
-    private static Object primary(DevNode node) throws Exception {
-        return Dig.resolve(node.dnsPort(), "billing.primary.coordinator.internal", "A")
+    private static Object primary(TestNode node) throws Exception {
+        return Dig.resolve(node.addresses().dnsPort(), "billing.primary.coordinator.internal", "A")
                 .get();
     }
 }

@@ -3,7 +3,8 @@ package dev.coordinator.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.DrainNodeRequest;
 import dev.coordinator.v1.TransferLeadershipRequest;
@@ -25,11 +26,11 @@ final class DrainIT {
     @TempDir
     Path folder;
 
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     @AfterEach

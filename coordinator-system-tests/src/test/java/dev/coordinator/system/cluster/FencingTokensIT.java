@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.SignedJWT;
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,11 +32,11 @@ final class FencingTokensIT {
     @TempDir
     Path folder;
 
-    private DevNode node;
+    private TestNode node;
 
     @BeforeEach
-    void start() throws IOException {
-        node = DevNode.start(folder);
+    void start() throws Exception {
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
     }
 
     @AfterEach
@@ -48,10 +49,10 @@ final class FencingTokensIT {
         String before = token();
 
         node.close();
-        node.startAgain();
+        node.start();
         String after = token();
 
-        JWKSet keys = JWKSet.parse(node.read("/.well-known/jwks.json").toString());
+        JWKSet keys = JWKSet.parse(node.rest().read("/.well-known/jwks.json").toString());
         assertThat(keys.getKeys()).hasSize(1);
         for (String each : List.of(before, after)) {
             SignedJWT token = SignedJWT.parse(each);
@@ -79,7 +80,8 @@ final class FencingTokensIT {
         return await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(
-                        () -> node.send("POST", CHECK_IN, REQUESTING_TOKEN)
+                        () -> node.rest()
+                                .send("POST", CHECK_IN, REQUESTING_TOKEN)
                                 .get("signedFencingToken")
                                 .getAsString(),
                         text -> !text.isEmpty());

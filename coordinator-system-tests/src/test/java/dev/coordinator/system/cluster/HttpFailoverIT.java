@@ -3,7 +3,8 @@ package dev.coordinator.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,14 +35,14 @@ final class HttpFailoverIT {
     @TempDir
     static Path folder;
 
-    private static ThreeNodes nodes;
+    private static NodeCluster nodes;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private String pool = "";
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     /** Each test has a pool of its own. */

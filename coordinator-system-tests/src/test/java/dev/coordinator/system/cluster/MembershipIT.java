@@ -9,7 +9,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -83,11 +84,11 @@ final class MembershipIT {
     private final NavigableMap<Long, String> leaders = new ConcurrentSkipListMap<>();
 
     private final Set<Integer> nodes = ConcurrentHashMap.newKeySet();
-    private ThreeNodes cluster;
+    private NodeCluster cluster;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = ThreeNodes.start(folder);
+        cluster = ClusterSpec.nodes(3).start(folder);
         nodes.addAll(Set.of(0, 1, 2));
     }
 

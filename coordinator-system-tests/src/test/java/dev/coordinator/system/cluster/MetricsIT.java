@@ -3,7 +3,8 @@ package dev.coordinator.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.GetMetricsResponse;
@@ -30,11 +31,11 @@ final class MetricsIT {
     Path folder;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     @AfterEach

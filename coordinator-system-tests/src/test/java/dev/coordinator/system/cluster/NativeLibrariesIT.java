@@ -2,7 +2,9 @@ package dev.coordinator.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.harness.LoneNode;
+import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,11 +20,14 @@ final class NativeLibrariesIT {
     void killedNodeLeavesNoFilesInTheTemporaryFolder() throws Exception {
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
 
-        try (LoneNode node = new LoneNode(folder, "-Xmx256m -Djava.io.tmpdir=" + temporary, "")) {
+        try (TestNode node = ClusterSpec.nodes(1)
+                .withRaftTls(new TestAuthority("An authority"))
+                .withJavaOptions("-Djava.io.tmpdir=" + temporary)
+                .startOne(folder)) {
             assertThat(node.isAlive()).isTrue();
         }
 
         assertThat(temporary).isEmptyDirectory();
-        assertThat(folder.resolve("data").resolve("native")).isNotEmptyDirectory();
+        assertThat(folder.resolve("n0").resolve("native")).isNotEmptyDirectory();
     }
 }

@@ -9,7 +9,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
@@ -50,7 +51,7 @@ final class OperatorsIT {
     @TempDir
     static Path folder;
 
-    private static ThreeNodes nodes;
+    private static NodeCluster nodes;
 
     private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
     private String pool = "";
@@ -58,7 +59,7 @@ final class OperatorsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
     }
 
     /** Each test has a pool of its own. */

@@ -12,8 +12,9 @@ import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.system.harness.Backups;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.MixedLoad;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.NodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,11 +32,11 @@ final class RestoreIT {
     @TempDir
     Path folder;
 
-    private final List<ThreeNodes> clusters = new ArrayList<>();
+    private final List<NodeCluster> clusters = new ArrayList<>();
 
     @AfterEach
     void stop() throws Exception {
-        for (ThreeNodes cluster : clusters) {
+        for (NodeCluster cluster : clusters) {
             cluster.stop();
         }
     }
@@ -45,7 +46,7 @@ final class RestoreIT {
      */
     @Test
     void everyRestoredNodeHasTheStateOfTheBackupsEntry() throws Exception {
-        ThreeNodes old = ThreeNodes.start(Files.createDirectory(folder.resolve("old")));
+        NodeCluster old = ClusterSpec.nodes(3).start(Files.createDirectory(folder.resolve("old")));
         clusters.add(old);
         Path file = folder.resolve("state.backup");
         saveUnderLoad(old, file);
@@ -56,7 +57,8 @@ final class RestoreIT {
         assertThat(replayed("old", index)).allSatisfy(snapshot -> same(backup.snapshot(), snapshot));
 
         String clusterId = CommandRun.newClusterId(file);
-        ThreeNodes fresh = ThreeNodes.restored(Files.createDirectory(folder.resolve("new")), clusterId, file);
+        NodeCluster fresh =
+                ClusterSpec.nodes(3).restoredFrom(file, clusterId).start(Files.createDirectory(folder.resolve("new")));
         clusters.add(fresh);
         List<StateSnapshot> running = running(fresh, index);
         stopAt(fresh, index);
@@ -71,8 +73,8 @@ final class RestoreIT {
                         .allMatch(place -> place.startsWith("time.") || place.equals("newestWallMillis")));
     }
 
-    private static void saveUnderLoad(ThreeNodes cluster, Path file) throws Exception {
-        MixedLoad load = new MixedLoad(cluster.channel(1));
+    private static void saveUnderLoad(NodeCluster cluster, Path file) throws Exception {
+        MixedLoad load = new MixedLoad(cluster.rawChannel(1));
         try {
             await().atMost(PATIENCE).until(() -> load.answered() > 1_000);
             Backups.save(cluster.channel(0), file);
@@ -105,7 +107,7 @@ final class RestoreIT {
         assertThat(instances).extracting(instance -> instance.liveness().name()).contains("LIVE", "LEFT");
     }
 
-    private List<StateSnapshot> running(ThreeNodes cluster, long index) throws Exception {
+    private List<StateSnapshot> running(NodeCluster cluster, long index) throws Exception {
         List<StateSnapshot> snapshots = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
             awaitApplied(cluster, node, index + 1);
@@ -118,7 +120,7 @@ final class RestoreIT {
         return snapshots;
     }
 
-    private static void stopAt(ThreeNodes cluster, long index) throws InterruptedException {
+    private static void stopAt(NodeCluster cluster, long index) throws InterruptedException {
         for (int node = 0; node < 3; node++) {
             awaitApplied(cluster, node, index);
         }
@@ -127,7 +129,7 @@ final class RestoreIT {
         }
     }
 
-    private static void awaitApplied(ThreeNodes cluster, int node, long index) {
+    private static void awaitApplied(NodeCluster cluster, int node, long index) {
         await().atMost(PATIENCE)
                 .until(() -> cluster.status(node)
                         .filter(status -> status.getAppliedIndex() >= index)

@@ -8,7 +8,8 @@ import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.server.tls.TestAuthority;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
@@ -30,11 +31,11 @@ final class TlsIT {
     @TempDir
     Path folder;
 
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.withTls(folder, new TestAuthority("An authority"));
+        nodes = ClusterSpec.nodes(3).withTls(new TestAuthority("An authority")).start(folder);
     }
 
     @AfterEach

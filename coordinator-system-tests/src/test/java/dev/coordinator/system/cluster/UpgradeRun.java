@@ -9,8 +9,9 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -54,12 +55,12 @@ final class UpgradeRun {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Queue<String> lost = new ConcurrentLinkedQueue<>();
     private final AtomicLong answered = new AtomicLong();
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
     private volatile boolean ended;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.ofRelease(EARLIER, folder);
+        nodes = ClusterSpec.nodes(3).ofRelease(EARLIER).start(folder);
     }
 
     @AfterEach
@@ -94,9 +95,10 @@ final class UpgradeRun {
             }
             await().atMost(PATIENCE)
                     .ignoreException(StatusRuntimeException.class)
-                    .untilAsserted(() -> ClusterUpgradeServiceGrpc.newBlockingStub(nodes.channel(nodes.awaitLeader()))
-                            .withDeadlineAfter(10, TimeUnit.SECONDS)
-                            .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
+                    .untilAsserted(
+                            () -> ClusterUpgradeServiceGrpc.newBlockingStub(nodes.rawChannel(nodes.awaitLeader()))
+                                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                                    .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
             for (int node = 0; node < 3; node++) {
                 assertThat(write(node)).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
             }
@@ -107,7 +109,7 @@ final class UpgradeRun {
     }
 
     private void change(int node, Path release) throws Exception {
-        nodes.change(node, release);
+        nodes.node(node).change(release);
         URI ready = URI.create("http://" + nodes.http(node) + "/readyz");
         await().atMost(PATIENCE)
                 .ignoreExceptions()
@@ -126,7 +128,7 @@ final class UpgradeRun {
                 .until(
                         () -> {
                             LeaseServiceGrpc.LeaseServiceBlockingStub leases = LeaseServiceGrpc.newBlockingStub(
-                                            nodes.channel(node))
+                                            nodes.rawChannel(node))
                                     .withDeadlineAfter(10, TimeUnit.SECONDS);
                             long epoch = leases.checkIn(
                                             request.clearCheckpointWrite().build())
@@ -168,7 +170,7 @@ final class UpgradeRun {
     private void checkInConstantly() {
         for (long seq = 1; !ended; seq++) {
             try {
-                LeaseServiceGrpc.newBlockingStub(nodes.channel((int) (seq % 3)))
+                LeaseServiceGrpc.newBlockingStub(nodes.rawChannel((int) (seq % 3)))
                         .withDeadlineAfter(5, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.newBuilder()
                                 .setPool("load-" + seq % 100)

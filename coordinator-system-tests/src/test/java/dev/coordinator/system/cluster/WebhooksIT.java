@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.server.webhook.Receiver;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.net.URI;
@@ -51,7 +52,7 @@ final class WebhooksIT {
 
     private static Receiver ledger;
     private static Receiver silent;
-    private static ThreeNodes nodes;
+    private static NodeCluster nodes;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private String pool = "";
@@ -62,11 +63,13 @@ final class WebhooksIT {
         ledger = Receiver.answering(exchange -> exchange.sendResponseHeaders(WORKS.get() ? 204 : 503, -1));
         silent = Receiver.answering(exchange -> NEVER.join());
         Path secret = Files.writeString(folder.resolve("secret"), SECRET);
-        nodes = ThreeNodes.with(folder, """
+        nodes = ClusterSpec.nodes(3)
+                .with("""
                 webhooks:
                   - {name: ledger, url: "%s", secret_files: [%3$s], pools: "p-*"}
                   - {name: silent, url: "%s", secret_files: [%3$s], pools: "p-unresponsive*", timeout: 60s}
-                """.formatted(ledger.url(), silent.url(), secret));
+                """.formatted(ledger.url(), silent.url(), secret))
+                .start(folder);
     }
 
     /** Each test has pools of its own. A webhook receives events after the log entry that adds it. */

@@ -3,7 +3,8 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,31 +63,35 @@ final class ConsoleAccessibilityIT {
     @TempDir
     static Path folder;
 
-    private static DevNode node;
+    private static TestNode node;
     private static Browser browser;
 
     @BeforeAll
     static void start() throws Exception {
         browser = Browser.open(folder);
-        node = DevNode.start(folder);
-        await().atMost(Browser.PATIENCE).until(node::isReady);
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
+        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
         for (String pool : List.of("demo", LONG)) {
-            node.send(
-                    "PATCH",
-                    "/v1/pools/" + pool.replace("/", "%2F") + "/settings",
-                    "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
+            node.rest()
+                    .send(
+                            "PATCH",
+                            "/v1/pools/" + pool.replace("/", "%2F") + "/settings",
+                            "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
             for (String instance : List.of("a", LONG)) {
                 String path = "/v1/pools/" + pool.replace("/", "%2F") + "/instances/" + instance.replace("/", "%2F");
-                node.send(
-                        "POST",
-                        path + ":checkIn",
-                        "{\"address\": \"%s:80\", \"labels\": {\"host\": \"%s\"}}"
-                                .formatted("h".repeat(200), instance));
+                node.rest()
+                        .send(
+                                "POST",
+                                path + ":checkIn",
+                                "{\"address\": \"%s:80\", \"labels\": {\"host\": \"%s\"}}"
+                                        .formatted("h".repeat(200), instance));
             }
-            node.send(
-                    "POST",
-                    "/v1/pools/" + pool.replace("/", "%2F") + "/instances/" + LONG.replace("/", "%2F") + ":cordon",
-                    "{\"comment\": \"%s\"}".formatted("why".repeat(80)));
+            node.rest()
+                    .send(
+                            "POST",
+                            "/v1/pools/" + pool.replace("/", "%2F") + "/instances/" + LONG.replace("/", "%2F")
+                                    + ":cordon",
+                            "{\"comment\": \"%s\"}".formatted("why".repeat(80)));
         }
     }
 

@@ -3,7 +3,8 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +38,7 @@ final class ConsoleActionsIT {
     @TempDir
     Path folder;
 
-    private DevNode node;
+    private TestNode node;
 
     @BeforeAll
     static void openBrowser() throws Exception {
@@ -53,8 +54,8 @@ final class ConsoleActionsIT {
 
     @BeforeEach
     void start() throws Exception {
-        node = DevNode.start(folder);
-        await().atMost(Browser.PATIENCE).until(node::isReady);
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
+        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
         checkIn("a", "{}");
         checkIn("b", "{}");
         checkIn("c", "{\"electable\": false, \"unelectableReason\": \"disk full\"}");
@@ -112,15 +113,15 @@ final class ConsoleActionsIT {
         assertThat(browser.text("#equivalent")).isEqualTo("coordctl drain --label host=h1 --comment 'new kernel'");
         confirm();
         await().atMost(Browser.PATIENCE)
-                .until(() -> node.read("/v1/pools/demo").toString().contains("POOL_STATE_DRAINING"));
-        assertThat(node.read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+                .until(() -> node.rest().read("/v1/pools/demo").toString().contains("POOL_STATE_DRAINING"));
+        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
         checkIn("a", first.formatted(", \"release\": true"));
         checkIn("b", second);
 
         browser.awaitText(".notice", "host=h1 is only partly drained: 1 of 2 pools");
         browser.awaitText("[data-key=h1]", "partly drained");
-        assertThat(node.read("/v1/pools/demo/instances/a").toString()).contains("drain host=h1: new kernel");
-        assertThat(node.read("/v1/pools/alone/instances/x").toString())
+        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).contains("drain host=h1: new kernel");
+        assertThat(node.rest().read("/v1/pools/alone/instances/x").toString())
                 .contains("ROLE_PRIMARY")
                 .doesNotContain("cordon");
 
@@ -128,13 +129,13 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "done");
         confirm();
         browser.awaitText(".notice", "host=h1 is in service again");
-        assertThat(node.read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
         assertThat(browser.log()).isEmpty();
     }
 
     @Test
     void overduePrimaryIsNeverGreenAndCanBeFailedOver() throws Exception {
-        node.send("PATCH", "/v1/pools/demo/settings", "{\"checkInIntervalMs\": 100}");
+        node.rest().send("PATCH", "/v1/pools/demo/settings", "{\"checkInIntervalMs\": 100}");
         checkIn("a", "{}");
         open("/#/pools");
         browser.awaitText("#pools .badge.doubtful", "renewal overdue");
@@ -251,7 +252,7 @@ final class ConsoleActionsIT {
         browser.awaitThat("!document.getElementById('stale-text').innerText.includes('less than 1s')");
         assertThat(browser.text("#pools td.left")).isEqualTo(stopped);
 
-        node.startAgain();
+        node.start();
         browser.awaitThat("document.getElementById('stale').hidden");
         browser.awaitText("#liveness", "Live");
         checkIn("later", "x", "{}");
@@ -302,6 +303,6 @@ final class ConsoleActionsIT {
     }
 
     private void checkIn(String pool, String instance, String body) throws Exception {
-        node.send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
+        node.rest().send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
     }
 }

@@ -7,7 +7,8 @@ import com.google.gson.JsonParser;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class ConsoleFailoverIT {
     Path folder;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
     private Browser browser;
     private Process proxy;
 
@@ -72,7 +73,7 @@ final class ConsoleFailoverIT {
     void start() throws Exception {
         Path haproxy = InstalledTools.require("haproxy");
         browser = Browser.open(folder);
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).start(folder);
         int port = FreePorts.draw(1).get(0);
         Path configuration = folder.resolve("haproxy.cfg");
         Files.writeString(configuration, PROXY.formatted(port, nodes.http(0), nodes.http(1), nodes.http(2)));

@@ -2,8 +2,9 @@ package dev.coordinator.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.harness.LoneNode;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.Registrar;
+import dev.coordinator.system.harness.TestNode;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -39,7 +40,7 @@ final class ConsoleFigures {
     @Test
     void firstPaintTakesLessThanASecond(@TempDir Path folder) throws Exception {
         try (Browser browser = Browser.open(folder);
-                LoneNode node = new LoneNode(folder, "-Xmx1g", "")) {
+                TestNode node = ClusterSpec.nodes(1).withJavaOptions("-Xmx1g").startOne(folder)) {
             register(node);
             browser.devtools(
                     "Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + Browser.quoted(STOPWATCH) + "}");
@@ -47,7 +48,7 @@ final class ConsoleFigures {
             for (int load = 0; load < LOADS; load++) {
                 browser.go("about:blank");
                 browser.devtools("Network.clearBrowserCache", "{}");
-                browser.go("http://127.0.0.1:" + node.target().http() + "/#/pools");
+                browser.go(node.url() + "/#/pools");
                 browser.awaitThat("times.rows && times.sorted");
                 rows[load] = browser.run("return times.rows").getAsLong();
                 System.out.println("FIGURE console.100000-pools.ms " + browser.run("return times"));
@@ -60,7 +61,7 @@ final class ConsoleFigures {
         }
     }
 
-    private static void register(LoneNode node) throws InterruptedException {
+    private static void register(TestNode node) throws InterruptedException {
         ManagedChannel channel = Grpc.newChannelBuilder(node.api(), InsecureChannelCredentials.create())
                 .build();
         try {

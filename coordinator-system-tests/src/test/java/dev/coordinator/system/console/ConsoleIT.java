@@ -3,7 +3,8 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -26,19 +27,19 @@ final class ConsoleIT {
     @TempDir
     static Path folder;
 
-    private static DevNode node;
+    private static TestNode node;
     private static Browser browser;
 
     @BeforeAll
     static void start() throws Exception {
         browser = Browser.open(folder);
-        node = DevNode.start(folder);
-        await().atMost(Browser.PATIENCE).until(node::isReady);
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
+        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
         checkIn("accounts", "a", "{}");
         checkIn("accounts", "b", "{}");
         checkIn("invoices", "app-1", "{}");
         checkIn("orphan", "a", "{\"release\": true}");
-        node.send("POST", "/v1/pools/orphan:pause", "{\"comment\": \"none\"}");
+        node.rest().send("POST", "/v1/pools/orphan:pause", "{\"comment\": \"none\"}");
     }
 
     @AfterAll
@@ -77,7 +78,7 @@ final class ConsoleIT {
     @Test
     void idlePoolsAreListedLast() throws Exception {
         checkIn("finished", "a", "{}");
-        node.send("POST", "/v1/pools/finished/instances/a:leave", "{}");
+        node.rest().send("POST", "/v1/pools/finished/instances/a:leave", "{}");
 
         browser.awaitText(".choice", "Idle 1");
         browser.awaitThat(inOrder() + ".pop() === 'finished'");
@@ -110,7 +111,7 @@ final class ConsoleIT {
     @Test
     void longListHasPages() throws Exception {
         for (int number = 100; number <= 150; number++) {
-            node.send("PATCH", "/v1/pools/paged-" + number + "/settings", "{\"failback\": true}");
+            node.rest().send("PATCH", "/v1/pools/paged-" + number + "/settings", "{\"failback\": true}");
         }
         browser.go(node.url() + "/#/pools?q=paged-");
         browser.awaitText("#summary", "1–50 of 51 pools");
@@ -120,7 +121,7 @@ final class ConsoleIT {
         browser.awaitThat(inOrder() + ".join() === 'paged-150'");
         browser.go("about:blank");
         for (int number = 100; number <= 150; number++) {
-            node.send("DELETE", "/v1/pools/paged-" + number, "");
+            node.rest().send("DELETE", "/v1/pools/paged-" + number, "");
         }
     }
 
@@ -184,7 +185,7 @@ final class ConsoleIT {
         browser.awaitText(".changes", "b is primary, epoch");
         browser.awaitText("#announcements", "b is primary");
 
-        node.send("POST", "/v1/pools/one:updateCheckpoints", """
+        node.rest().send("POST", "/v1/pools/one:updateCheckpoints", """
                 {"values": {"offset": "1234", "job/backup": "{\\"next\\":4000000000,\\"due\\":1700000000,\\"result\\":\\"ok\\"}"}}""");
         browser.awaitText(".checkpoints", "1234");
         browser.awaitText(".jobs", "backup");
@@ -193,7 +194,7 @@ final class ConsoleIT {
     /** The browser's wall clock may be wrong, so countdowns start from the remaining time in the response. */
     @Test
     void countdownsDoNotDependOnTheWallClock() throws Exception {
-        node.send("POST", "/v1/pools/counting/instances/a:checkIn", "{}");
+        node.rest().send("POST", "/v1/pools/counting/instances/a:checkIn", "{}");
         browser.devtools(
                 "Page.addScriptToEvaluateOnNewDocument",
                 "{\"source\": \"const right = Date.now; Date.now = () => right() + 9e8;\"}");
@@ -205,8 +206,8 @@ final class ConsoleIT {
         String first = browser.text(".lease");
         browser.awaitThat("document.querySelector('.lease').innerText !== " + Browser.quoted(first));
         browser.go("about:blank");
-        node.send("POST", "/v1/pools/counting/instances/a:leave", "{}");
-        node.send("DELETE", "/v1/pools/counting", "");
+        node.rest().send("POST", "/v1/pools/counting/instances/a:leave", "{}");
+        node.rest().send("DELETE", "/v1/pools/counting", "");
     }
 
     @Test
@@ -228,10 +229,11 @@ final class ConsoleIT {
                 "{\"address\": %s, \"labels\": {\"zone\": %s}, \"info\": {\"x\": %s}}"
                         .formatted(quoted, quoted, quoted));
         checkIn("hostile", "b", "{\"electable\": false, \"unelectableReason\": %s}".formatted(quoted));
-        node.send(
-                "POST",
-                "/v1/pools/hostile/instances/b:cordon",
-                "{\"comment\": %s, \"requestedBy\": \"\u202egnorw\"}".formatted(quoted));
+        node.rest()
+                .send(
+                        "POST",
+                        "/v1/pools/hostile/instances/b:cordon",
+                        "{\"comment\": %s, \"requestedBy\": \"\u202egnorw\"}".formatted(quoted));
 
         browser.go(node.url() + "/#/pools/hostile");
 
@@ -299,10 +301,11 @@ final class ConsoleIT {
 
     /** With a lease of hours, so that no pool becomes overdue while the tests run. */
     private static void checkIn(String pool, String instance, String body) throws Exception {
-        node.send(
-                "PATCH",
-                "/v1/pools/" + pool + "/settings",
-                "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
-        node.send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
+        node.rest()
+                .send(
+                        "PATCH",
+                        "/v1/pools/" + pool + "/settings",
+                        "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
+        node.rest().send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
     }
 }

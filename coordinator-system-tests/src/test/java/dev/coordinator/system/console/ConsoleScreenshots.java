@@ -2,8 +2,9 @@ package dev.coordinator.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.system.harness.ThreeNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -35,19 +36,21 @@ final class ConsoleScreenshots {
     Path folder;
 
     private Browser browser;
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
     private DemoSite site;
 
     @BeforeEach
     void start() throws Exception {
         Files.createDirectories(OUTPUT);
         browser = Browser.open(folder);
-        nodes = ThreeNodes.startedBy(folder, (node, configuration, output) -> {
-            Files.writeString(
-                    configuration,
-                    Files.readString(configuration).replace("cluster:\n", "cluster:\n  name: production-eu\n"));
-            return ServerProcess.start(configuration, output);
-        });
+        nodes = ClusterSpec.nodes(3)
+                .startedBy((node, configuration, output) -> {
+                    Files.writeString(
+                            configuration,
+                            Files.readString(configuration).replace("cluster:\n", "cluster:\n  name: production-eu\n"));
+                    return ServerProcess.start(configuration, output);
+                })
+                .start(folder);
         site = new DemoSite(nodes.http(0), nodes.http(1), nodes.http(2));
     }
 

@@ -7,8 +7,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.FailoverLoad;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class DashboardIT {
     Path folder;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
     private FailoverLoad load;
     private Process prometheus;
     private int port;
@@ -53,8 +54,12 @@ final class DashboardIT {
     @BeforeEach
     void start() throws Exception {
         Path program = InstalledTools.require("prometheus");
-        nodes = ThreeNodes.observed(folder, new TestAuthority("An authority"));
-        load = new FailoverLoad(nodes.channel(0));
+        nodes = ClusterSpec.nodes(3)
+                .withTls(new TestAuthority("An authority"))
+                .withRaft("snapshot_interval: 10s")
+                .with("metrics: {max_pools: 5}\n")
+                .start(folder);
+        load = new FailoverLoad(nodes.rawChannel(0));
         port = FreePorts.draw();
         prometheus = new ProcessBuilder(
                         program.toString(),

@@ -95,7 +95,7 @@ final class DiskFaults {
         Shell.run(stage.folder, "cp -a copy/. n" + victim + "/; sync -f n" + victim + "/");
         return () -> {
             long started = System.nanoTime();
-            stage.nodes.restart(victim);
+            stage.nodes.startAgain(victim);
             ServerProcess process = stage.nodes.process(victim);
             Threads.waitFor("the restored node", () -> !process.isAlive() || stage.isUpToDate(victim, started));
             if (!process.isAlive()) {
@@ -106,7 +106,7 @@ final class DiskFaults {
     }
 
     private static void replaceAfterRefusal(Stage stage, int node) throws IOException, InterruptedException {
-        stage.nodes.restart(node);
+        stage.nodes.startAgain(node);
         awaitExit(stage, node, UNUSABLE_DATA);
         Procedures.rejoin(stage, node, "replace", "n" + node);
     }

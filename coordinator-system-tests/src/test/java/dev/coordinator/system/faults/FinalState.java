@@ -8,7 +8,7 @@ import dev.coordinator.system.faults.check.Event.Replica;
 import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Stored;
 import dev.coordinator.system.faults.check.History;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Reader of what the nodes have stored after a run. */
-record FinalState(ThreeNodes nodes, List<Integer> all, History history) {
+record FinalState(NodeCluster nodes, List<Integer> all, History history) {
 
     void record() {
         for (Settings settings : history.all(Settings.class)) {
@@ -44,7 +44,7 @@ record FinalState(ThreeNodes nodes, List<Integer> all, History history) {
 
     private Stored stored(String pool) {
         PoolServiceGrpc.PoolServiceBlockingStub pools =
-                PoolServiceGrpc.newBlockingStub(nodes.channel(0)).withDeadlineAfter(10, TimeUnit.SECONDS);
+                PoolServiceGrpc.newBlockingStub(nodes.rawChannel(0)).withDeadlineAfter(10, TimeUnit.SECONDS);
         List<Instance> instances = pools.listInstances(
                         ListInstancesRequest.newBuilder().setPool(pool).build())
                 .getInstancesList();
@@ -61,7 +61,7 @@ record FinalState(ThreeNodes nodes, List<Integer> all, History history) {
 
     /** A stale backup is the state of one node, byte for byte. */
     private Replica replica(int node) {
-        Iterator<SaveBackupResponse> records = BackupServiceGrpc.newBlockingStub(nodes.channel(node))
+        Iterator<SaveBackupResponse> records = BackupServiceGrpc.newBlockingStub(nodes.rawChannel(node))
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .saveBackup(SaveBackupRequest.newBuilder()
                         .setConsistency(Consistency.CONSISTENCY_STALE)

@@ -2,7 +2,8 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.harness.DevNode;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,16 +36,17 @@ final class FrozenPrimaryIT {
     @Test
     void updatesAreLostWithoutFencingAndNoneWithIt(@TempDir Path folder) throws Exception {
         try (PostgresServer database = PostgresServer.start();
-                DevNode node = DevNode.start(folder, "frozen-primary")) {
+                TestNode node = ClusterSpec.embedded("frozen-primary").startOne(folder)) {
             database.sql(CountingPrimary.SCHEMA);
-            Threads.waitFor("the node", node::isReady);
-            node.send(
-                    "PATCH",
-                    "/v1/pools/" + CountingPrimary.POOL + "/settings",
-                    "{\"checkInIntervalMs\": 400, \"leaseTtlMs\": 2000}");
+            Threads.waitFor("the node", node.rest()::isReady);
+            node.rest()
+                    .send(
+                            "PATCH",
+                            "/v1/pools/" + CountingPrimary.POOL + "/settings",
+                            "{\"checkInIntervalMs\": 400, \"leaseTtlMs\": 2000}");
             for (String instance : List.of("a", "b")) {
                 List<String> command = FaultRun.java(CountingPrimary.class, "-Xmx96m");
-                command.addAll(List.of(instance, node.grpcAddress(), database.url()));
+                command.addAll(List.of(instance, node.api(), database.url()));
                 instances.put(
                         instance,
                         new ProcessBuilder(command)

@@ -102,7 +102,7 @@ final class NodeFaults {
         AutoCloseable blocked = stage.patients.get(victim).blockOutput();
         Threads.waitFor("a full pipe", () -> {
             for (int i = 0; i < SickNode.GRANTS_TO_FILL_A_PIPE / 10; i++) {
-                Future<?> unused = LeaseServiceGrpc.newFutureStub(stage.nodes.channel(victim))
+                Future<?> unused = LeaseServiceGrpc.newFutureStub(stage.nodes.rawChannel(victim))
                         .withDeadlineAfter(10, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.newBuilder()
                                 .setPool("p".repeat(230) + System.nanoTime())

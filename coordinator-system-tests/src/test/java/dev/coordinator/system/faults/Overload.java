@@ -158,7 +158,7 @@ final class Overload {
         private volatile boolean hasEnded;
 
         Session(int node) {
-            requests = (ClientCallStreamObserver<SessionRequest>) LeaseServiceGrpc.newStub(stage.nodes.channel(node))
+            requests = (ClientCallStreamObserver<SessionRequest>) LeaseServiceGrpc.newStub(stage.nodes.rawChannel(node))
                     .session(new StreamObserver<>() {
                         @Override
                         public void onNext(SessionResponse response) {

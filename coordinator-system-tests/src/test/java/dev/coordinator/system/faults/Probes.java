@@ -6,7 +6,7 @@ import dev.coordinator.system.faults.check.Event.Read;
 import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Watched;
 import dev.coordinator.system.faults.check.History;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.GetInstanceRequest;
@@ -50,7 +50,7 @@ final class Probes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final ThreeNodes nodes;
+    private final NodeCluster nodes;
     private final List<Integer> all;
     private final History history;
     private final Duration pace;
@@ -61,7 +61,7 @@ final class Probes {
     private volatile boolean isStopped;
 
     /** @param pace pause between the check-ins at a node */
-    Probes(ThreeNodes nodes, List<Integer> all, History history, Duration pace) {
+    Probes(NodeCluster nodes, List<Integer> all, History history, Duration pace) {
         this.nodes = nodes;
         this.all = all;
         this.history = history;
@@ -142,7 +142,7 @@ final class Probes {
         long sent = System.nanoTime();
         CheckInResponse response = attempt(
                         node,
-                        () -> timed(LeaseServiceGrpc.newBlockingStub(nodes.channel(node)))
+                        () -> timed(LeaseServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
                                 .checkIn(request))
                 .orElse(CheckInResponse.getDefaultInstance());
         CheckIn checkIn = new CheckIn(
@@ -169,7 +169,7 @@ final class Probes {
         long sent = System.nanoTime();
         attempt(
                         node,
-                        () -> timed(PoolServiceGrpc.newBlockingStub(nodes.channel(node)))
+                        () -> timed(PoolServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
                                 .getInstance(request))
                 .ifPresent(response -> {
                     history.add(new Read(
@@ -194,7 +194,7 @@ final class Probes {
         int node = anyNode();
         attempt(
                 node,
-                () -> timed(PoolOperationsServiceGrpc.newBlockingStub(nodes.channel(node)))
+                () -> timed(PoolOperationsServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
                         .switchOver(
                                 SwitchOverRequest.newBuilder().setPool(MOVING).build()));
     }
@@ -213,7 +213,7 @@ final class Probes {
         void watchOnce() {
             int node = anyNode();
             attempt(node, () -> {
-                Iterator<WatchResponse> messages = timed(PoolServiceGrpc.newBlockingStub(nodes.channel(node)))
+                Iterator<WatchResponse> messages = timed(PoolServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
                         .watch(WatchRequest.newBuilder()
                                 .setPrefix(PREFIX)
                                 .setCursor(cursor)
@@ -253,7 +253,7 @@ final class Probes {
         try {
             return Optional.of(call.get());
         } catch (StatusRuntimeException failed) {
-            nodes.channel(node).resetConnectBackoff(); // The node may have started again.
+            nodes.rawChannel(node).resetConnectBackoff(); // The node may have started again.
             return Optional.empty();
         }
     }

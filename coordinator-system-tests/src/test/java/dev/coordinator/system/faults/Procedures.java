@@ -64,7 +64,7 @@ final class Procedures {
     static void rejoin(Stage stage, int node, String... command) throws IOException, InterruptedException {
         DiskFaults.empty(stage, node);
         stage.nodes.prepareToJoin(node);
-        stage.nodes.restart(node);
+        stage.nodes.startAgain(node);
         assertThat(stage.status(node).getWaitingToBeAdded())
                 .as("n%d waits to be added", node)
                 .isTrue();

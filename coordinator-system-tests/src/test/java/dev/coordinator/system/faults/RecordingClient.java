@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 import dev.coordinator.system.faults.check.Event;
 import dev.coordinator.system.faults.check.Event.Stamp;
 import dev.coordinator.system.faults.check.History;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class RecordingClient {
         return Probes.PREFIX + "steady-" + instance;
     }
 
-    void start(ThreeNodes nodes, List<Integer> all, boolean usesTls) throws IOException {
+    void start(NodeCluster nodes, List<Integer> all, boolean usesTls) throws IOException {
         String scheme = usesTls ? "https://" : "http://";
         command.addAll(language.command(folder));
         command.addAll(List.of(

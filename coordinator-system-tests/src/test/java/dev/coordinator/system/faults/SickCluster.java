@@ -3,8 +3,9 @@ package dev.coordinator.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.system.harness.ThreeNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,12 +36,12 @@ public final class SickCluster {
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final ThreeNodes nodes;
+    private final NodeCluster nodes;
     private int pools;
 
     public SickCluster(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
-        nodes = ThreeNodes.startedBy(folder, this::start);
+        nodes = ClusterSpec.nodes(3).startedBy(this::start).start(folder);
         for (int node = 0; node < 3; node++) {
             CheckInProbe probe = new CheckInProbe(client, nodes.http(node));
             String pool = "probe-" + node;
@@ -58,7 +59,7 @@ public final class SickCluster {
         return folder.resolve("leak-" + node);
     }
 
-    public ThreeNodes nodes() {
+    public NodeCluster nodes() {
         return nodes;
     }
 

@@ -11,8 +11,9 @@ import dev.coordinator.system.faults.check.Coverage;
 import dev.coordinator.system.faults.check.Event.Incident;
 import dev.coordinator.system.faults.check.Event.Phase;
 import dev.coordinator.system.faults.check.History;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class Stage {
     final History history;
     final Random random;
     final List<Integer> all;
-    final ThreeNodes nodes;
+    final NodeCluster nodes;
     final Probes probes;
     final List<RecordingClient> clients = new ArrayList<>();
     final List<SickNode> patients = new ArrayList<>();
@@ -107,12 +108,10 @@ final class Stage {
         }
         releases =
                 new ArrayList<>(Collections.nCopies(all.size(), plan.has(Option.UPGRADE) ? earlierRelease() : release));
-        nodes = ThreeNodes.onHosts(
-                folder,
-                all.stream().map(this::address).toList(),
-                plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE,
-                plan.has(Option.TLS) ? Optional.of(new TestAuthority("Faults")) : Optional.empty(),
-                this::start);
+        ClusterSpec spec = ClusterSpec.onHosts(all.stream().map(this::address).toList())
+                .ofRelease(plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE)
+                .startedBy(this::start);
+        nodes = (plan.has(Option.TLS) ? spec.withTls(new TestAuthority("Faults")) : spec).launch(folder);
         probes = new Probes(nodes, all, history, Duration.ofMillis(plan.has(Option.MEASURED) ? 10 : 100));
         for (RecordingClient.Language language : languages) {
             int host = all.size() + clients.size();
@@ -342,7 +341,7 @@ final class Stage {
             for (int node : all) {
                 if (!nodes.process(node).isAlive()) {
                     judgeEnd(node);
-                    nodes.restart(node);
+                    nodes.startAgain(node);
                 }
             }
             long recently =

@@ -3,7 +3,8 @@ package dev.coordinator.system.figures;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.tls.TestAuthority;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +44,11 @@ final class ElectionFigures {
         List<Took> plaintext = new ArrayList<>();
         List<Took> tls = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            plaintext.add(took(ThreeNodes.launched(place("plaintext-" + round), "")));
-            tls.add(took(ThreeNodes.launched(place("tls-" + round), tlsLabel)));
+            plaintext.add(took(ClusterSpec.nodes(3).withJavaOptions("-Xmx256m").launch(place("plaintext-" + round))));
+            tls.add(took(ClusterSpec.nodes(3)
+                    .withJavaOptions("-Xmx256m")
+                    .with(tlsLabel)
+                    .launch(place("tls-" + round))));
         }
         print("plaintext", plaintext);
         print("TLS", tls);
@@ -54,7 +58,7 @@ final class ElectionFigures {
         return Files.createDirectory(folder.resolve(name));
     }
 
-    private static Took took(ThreeNodes nodes) throws Exception {
+    private static Took took(NodeCluster nodes) throws Exception {
         try {
             await().atMost(PATIENCE)
                     .until(() -> !timesOf(" event=leadership-gained ", nodes).isEmpty());
@@ -68,7 +72,7 @@ final class ElectionFigures {
     }
 
     /** Times of an event on all nodes, sorted. */
-    private static List<Long> timesOf(String event, ThreeNodes nodes) throws IOException {
+    private static List<Long> timesOf(String event, NodeCluster nodes) throws IOException {
         List<Long> millis = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
             nodes.process(node)

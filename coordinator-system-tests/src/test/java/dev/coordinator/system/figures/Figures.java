@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.GrantListener;
 import dev.coordinator.system.harness.MemberProcess;
 import dev.coordinator.system.harness.MovingPool;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.Registrar;
-import dev.coordinator.system.harness.ThreeNodes;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
@@ -49,11 +50,11 @@ final class Figures {
     @TempDir
     Path folder;
 
-    private ThreeNodes nodes;
+    private NodeCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ThreeNodes.start(folder);
+        nodes = ClusterSpec.nodes(3).withJavaOptions("-Xmx256m").start(folder);
     }
 
     @AfterEach
@@ -198,7 +199,7 @@ final class Figures {
             CountDownLatch done = new CountDownLatch(pools * 3);
             List<Registrar> registrars = new ArrayList<>();
             for (int i = 0; i < sessions; i++) {
-                registrars.add(new Registrar(nodes.channel(0), done, failed));
+                registrars.add(new Registrar(nodes.rawChannel(0), done, failed));
             }
             List<Thread> threads = new ArrayList<>();
             for (int i = 0; i < sessions; i++) {
@@ -264,7 +265,7 @@ final class Figures {
 
     private boolean checksIn(int node, String pool) {
         try {
-            LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
+            LeaseServiceGrpc.newBlockingStub(nodes.rawChannel(node))
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
                     .checkIn(CheckInRequest.newBuilder()
                             .setPool(pool)
@@ -281,7 +282,7 @@ final class Figures {
     }
 
     private List<Pool> pools() {
-        return PoolServiceGrpc.newBlockingStub(nodes.channel(0))
+        return PoolServiceGrpc.newBlockingStub(nodes.rawChannel(0))
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .listPools(ListPoolsRequest.newBuilder()
                         .setPrefix("pool-")
@@ -291,7 +292,7 @@ final class Figures {
     }
 
     private Pool pool(int node, String name) {
-        return PoolServiceGrpc.newBlockingStub(nodes.channel(node))
+        return PoolServiceGrpc.newBlockingStub(nodes.rawChannel(node))
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .getPool(GetPoolRequest.newBuilder()
                         .setPool(name)

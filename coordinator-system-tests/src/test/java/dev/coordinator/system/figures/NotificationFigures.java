@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,7 +50,7 @@ final class NotificationFigures {
     private final HttpClient client = HttpClient.newHttpClient();
     private final Map<Long, Long> decidedNanos = new ConcurrentHashMap<>();
     private final Map<Long, Long> notifiedNanos = new ConcurrentHashMap<>();
-    private Optional<ThreeNodes> nodes = Optional.empty();
+    private Optional<NodeCluster> nodes = Optional.empty();
     private String node = "";
 
     @AfterEach
@@ -109,7 +110,8 @@ final class NotificationFigures {
     }
 
     private void start(String more) throws Exception {
-        ThreeNodes started = ThreeNodes.with(folder, more);
+        NodeCluster started =
+                ClusterSpec.nodes(3).withJavaOptions("-Xmx256m").with(more).start(folder);
         nodes = Optional.of(started);
         node = started.http(started.awaitLeader());
         checkIn("a", "{}");

@@ -11,7 +11,7 @@ import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.SaveBackupRequest;
 import dev.coordinator.v1.SaveBackupResponse;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /** Two ways to read a node's state: a backup of a running node, and the log of a stopped one. */
@@ -29,12 +28,12 @@ public final class Backups {
     private Backups() {}
 
     /** Saves a backup as coordctl does. */
-    public static void save(ManagedChannel channel, Path file) throws IOException {
+    public static void save(Channel channel, Path file) throws IOException {
         save(channel, SaveBackupRequest.getDefaultInstance(), file);
     }
 
     /** Saves the state that this node has applied. */
-    public static void saveStale(ManagedChannel channel, Path file) throws IOException {
+    public static void saveStale(Channel channel, Path file) throws IOException {
         save(
                 channel,
                 SaveBackupRequest.newBuilder()
@@ -43,10 +42,10 @@ public final class Backups {
                 file);
     }
 
-    private static void save(ManagedChannel channel, SaveBackupRequest request, Path file) throws IOException {
-        Iterator<SaveBackupResponse> pieces = BackupServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .saveBackup(request);
+    private static void save(Channel channel, SaveBackupRequest request, Path file) throws IOException {
+        Iterator<SaveBackupResponse> pieces =
+                BackupServiceGrpc.newBlockingStub(channel).saveBackup(request);
+
         try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
             out.write("COORDBAK".getBytes(StandardCharsets.US_ASCII));
             while (pieces.hasNext()) {

@@ -41,31 +41,30 @@ public final class ClusterFixture implements AutoCloseable {
 
     private final Path folder;
     private final List<Process> started = new ArrayList<>();
-    private final NodeProcesses nodes;
+    private final NodeCluster nodes;
     private String output = "";
 
     public ClusterFixture(Path folder, int nodes) throws IOException, InterruptedException {
-        this(folder, nodes, Map.of());
+        this(folder, nodes == 1 ? ClusterSpec.dev() : ClusterSpec.nodes(nodes).withoutHttp());
     }
 
-    /** @param environment further variables of the nodes */
-    public ClusterFixture(Path folder, int nodes, Map<String, String> environment)
-            throws IOException, InterruptedException {
+    public ClusterFixture(Path folder, ClusterSpec spec) throws IOException, InterruptedException {
         this.folder = folder;
         Files.writeString(program(), PROGRAM);
         Files.setPosixFilePermissions(program(), PosixFilePermissions.fromString("rwx------"));
         Files.createFile(written());
-        this.nodes = NodeProcesses.begin(folder, nodes, (log, command) -> launch(log, environment, command));
+        this.nodes = spec.start(folder);
     }
 
     /** Starts another cluster from a backup, in a folder of this name. */
-    public NodeProcesses restore(String name, String clusterId, Path backup) throws IOException, InterruptedException {
-        Path into = Files.createDirectory(file(name));
-        return NodeProcesses.restored(
-                into, 3, clusterId, backup, (log, command) -> launch(name + "/" + log, Map.of(), command));
+    public NodeCluster restore(String name, String clusterId, Path backup) throws IOException, InterruptedException {
+        return ClusterSpec.nodes(3)
+                .withoutHttp()
+                .restoredFrom(backup, clusterId)
+                .start(Files.createDirectory(file(name)));
     }
 
-    public NodeProcesses nodes() {
+    public NodeCluster nodes() {
         return nodes;
     }
 
@@ -98,7 +97,7 @@ public final class ClusterFixture implements AutoCloseable {
 
     /** Runs a command in this process, and returns its exit status. */
     public int run(String... arguments) {
-        ClusterCli.Result result = new ClusterCli(this, nodes.endpoints()).run(arguments);
+        ClusterCli.Result result = new ClusterCli(this, nodes.endpointList()).run(arguments);
         output = result.out() + result.err();
         return result.status();
     }
@@ -138,7 +137,7 @@ public final class ClusterFixture implements AutoCloseable {
     private Process coordctl(String log, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("coordctl").toString()));
         command.addAll(arguments);
-        return launch(log, Map.of("COORDCTL_ENDPOINTS", nodes.endpoints()), command.toArray(String[]::new));
+        return launch(log, Map.of("COORDCTL_ENDPOINTS", nodes.endpointList()), command.toArray(String[]::new));
     }
 
     private Process launch(String log, Map<String, String> environment, String... command) throws IOException {
@@ -242,6 +241,7 @@ public final class ClusterFixture implements AutoCloseable {
     @Override
     public void close() {
         started.forEach(Process::destroyForcibly);
+        nodes.stop();
         await("the end of all processes").atMost(PATIENCE).until(() -> {
             List<ProcessHandle> left = processes();
             left.forEach(ProcessHandle::destroyForcibly);

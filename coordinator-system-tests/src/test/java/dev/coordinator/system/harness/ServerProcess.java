@@ -7,44 +7,35 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One node as operators run it: the launch script and the built jars, in a process of its own. */
-public final class ServerProcess {
+public final class ServerProcess implements NodeRun {
 
     /** Checkout of the release that is tested. */
     public static final Path THIS_RELEASE = Path.of("..").toAbsolutePath().normalize();
 
-    private final Path release;
-    private final Path configuration;
     private final Path output;
     private final Process process;
 
-    private ServerProcess(Path release, Path configuration, Path output, Process process) {
-        this.release = release;
-        this.configuration = configuration;
+    private ServerProcess(Path output, Process process) {
         this.output = output;
         this.process = process;
     }
 
     public static ServerProcess start(Path configuration, Path output) throws IOException {
-        return start(THIS_RELEASE, configuration, output, "-Xmx256m");
+        return start(THIS_RELEASE, "", Map.of(), output, "--config", configuration.toString());
     }
 
     /** @param release checkout with a build of the release */
-    static ServerProcess start(Path configuration, Path output, Path release) throws IOException {
-        return start(release, configuration, output, "-Xmx256m");
-    }
-
-    /** Starts a node with JVM options that replace the default ones. */
-    static ServerProcess start(Path configuration, Path output, String options) throws IOException {
-        return start(THIS_RELEASE, configuration, output, options);
-    }
-
-    private static ServerProcess start(Path release, Path configuration, Path output, String options)
+    static ServerProcess start(
+            Path release, String options, Map<String, String> environment, Path output, String... arguments)
             throws IOException {
-        Process process = launch(release, options, output, "--config", configuration.toString());
-        return new ServerProcess(release, configuration, output, process);
+        ProcessBuilder builder = command(List.of(), release, options, arguments)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder.environment().putAll(environment);
+        return new ServerProcess(output, builder.start());
     }
 
     /**
@@ -54,9 +45,10 @@ public final class ServerProcess {
      */
     public static ServerProcess startPiped(
             List<String> wrapper, Path release, Path configuration, Path output, String options) throws IOException {
-        Process process =
-                launch(wrapper, release, options, ProcessBuilder.Redirect.PIPE, "--config", configuration.toString());
-        return new ServerProcess(release, configuration, output, process);
+        return new ServerProcess(
+                output,
+                command(wrapper, release, options, "--config", configuration.toString())
+                        .start());
     }
 
     /** Standard output and error. */
@@ -71,36 +63,22 @@ public final class ServerProcess {
 
     /** Runs a command of a release until it ends, and returns its exit status. {@link CommandRun} is quicker. */
     public static int run(Path release, Path output, String... arguments) throws IOException, InterruptedException {
-        return launch(release, "", output, arguments).waitFor();
+        return start(release, "", Map.of(), output, arguments).process.waitFor();
     }
 
-    private static Process launch(Path release, String options, Path output, String... arguments) throws IOException {
-        return launch(List.of(), release, options, ProcessBuilder.Redirect.appendTo(output.toFile()), arguments);
-    }
-
-    private static Process launch(
-            List<String> wrapper, Path release, String options, ProcessBuilder.Redirect output, String... arguments)
-            throws IOException {
+    private static ProcessBuilder command(List<String> wrapper, Path release, String options, String... arguments) {
         List<String> command = new ArrayList<>(wrapper);
         command.add(release.resolve("deploy/bin/coordinator-server").toString());
         command.addAll(List.of(arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("COORDINATOR_JAVA_OPTS", options);
-        return builder.start();
-    }
-
-    ServerProcess startAgain() throws IOException {
-        return startAgain(release);
-    }
-
-    ServerProcess startAgain(Path nextRelease) throws IOException {
-        return start(nextRelease, configuration, output, "-Xmx256m");
+        return builder;
     }
 
     /** Ends it like {@code kill -9}. */
+    @Override
     public void kill() throws InterruptedException {
         process.destroyForcibly();
         process.waitFor();
@@ -115,6 +93,11 @@ public final class ServerProcess {
         return process.exitValue();
     }
 
+    /** Sends a signal such as {@code STOP}. */
+    public void signal(String name) throws IOException, InterruptedException {
+        ClusterFixture.signal(name, process.pid());
+    }
+
     public Instant startedAt() {
         return process.info().startInstant().orElseThrow();
     }
@@ -123,6 +106,7 @@ public final class ServerProcess {
         return process.toHandle();
     }
 
+    @Override
     public boolean isAlive() {
         return process.isAlive();
     }

@@ -9,7 +9,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.LoneNode;
+import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,7 +34,7 @@ final class HostileIT {
     @Test
     void nodeSurvivesHostileTrafficAndPrimariesKeepTheirLeases() throws Exception {
         AtomicInteger lost = new AtomicInteger();
-        try (LoneNode node = new LoneNode(folder, SMALL, "");
+        try (TestNode node = TargetNode.start(folder, SMALL);
                 Coordinator client = Coordinator.connect(node.api())) {
             Membership member = client.join(Member.of("orders", "a"), new PrimaryListener() {
                 @Override
@@ -48,15 +48,17 @@ final class HostileIT {
             await().atMost(PATIENCE).until(member::isPrimary);
 
             for (HostileClient hostileClient : HostileClients.ALL) {
-                hostileClient.commit(node.target());
+                hostileClient.commit(TargetNode.of(node));
 
                 assertThat(node.isAlive()).as(hostileClient.label()).isTrue();
-                assertThat(node.residentMebibytes()).as(hostileClient.label()).isLessThan(MAX_MEBIBYTES);
+                assertThat(node.rest().residentMebibytes())
+                        .as(hostileClient.label())
+                        .isLessThan(MAX_MEBIBYTES);
             }
 
             assertThat(member.isPrimary()).isTrue();
             assertThat(lost).hasValue(0);
-            assertThat(node.metric("coordinator_limit_reached_total{limit=\"held_bytes\"}"))
+            assertThat(node.rest().metric("coordinator_limit_reached_total{limit=\"held_bytes\"}"))
                     .isPositive();
             assertThat(node.output()).doesNotContain("OutOfMemoryError");
         }

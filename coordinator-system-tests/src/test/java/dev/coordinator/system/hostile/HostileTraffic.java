@@ -9,8 +9,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.LoneNode;
 import dev.coordinator.system.harness.SteadyLoad;
+import dev.coordinator.system.harness.TestNode;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -40,13 +40,13 @@ final class HostileTraffic {
     @TempDir
     Path folder;
 
-    private LoneNode node;
+    private TestNode node;
     private ManagedChannel channel;
     private SteadyLoad undisturbed;
 
     @BeforeEach
     void start() throws Exception {
-        node = new LoneNode(folder, "-Xms256m -Xmx256m -XX:+AlwaysPreTouch", "");
+        node = TargetNode.start(folder, "-Xms256m -Xmx256m -XX:+AlwaysPreTouch");
         channel = Grpc.newChannelBuilder(node.api(), InsecureChannelCredentials.create())
                 .build();
         SteadyLoad.run(channel, ROUND_SECONDS);
@@ -75,10 +75,10 @@ final class HostileTraffic {
             await().atMost(PATIENCE).until(() -> members.stream().allMatch(Membership::isPrimary));
             try (HostileProcess hostile = hostile(HostileClients.ALL)) {
                 await().atMost(PATIENCE.multipliedBy(5)).until(() -> hostile.done() >= HostileClients.ALL.size());
-                double before = node.residentMebibytes();
+                double before = node.rest().residentMebibytes();
                 SteadyLoad disturbed = SteadyLoad.run(channel, MINUTES * 60);
                 print(hostile.done() + " abuses", disturbed);
-                assertThat(node.residentMebibytes()).isLessThan(before * MAX_GROWTH);
+                assertThat(node.rest().residentMebibytes()).isLessThan(before * MAX_GROWTH);
             }
             assertThat(lost).hasValue(0);
             assertThat(members).allMatch(Membership::isPrimary);
@@ -98,13 +98,16 @@ final class HostileTraffic {
     }
 
     private HostileProcess hostile(List<HostileClient> hostileClients) throws Exception {
-        return HostileProcess.start(folder.resolve("hostile.log"), node.target(), hostileClients);
+        return HostileProcess.start(folder.resolve("hostile.log"), TargetNode.of(node), hostileClients);
     }
 
     private void print(String beside, SteadyLoad load) throws Exception {
         System.out.printf(
                 "HOSTILE beside %s: %s, p99 %.1f times that of the undisturbed; resident %.0f MiB%n",
-                beside, load, load.percentile(99) / undisturbed.percentile(99), node.residentMebibytes());
+                beside,
+                load,
+                load.percentile(99) / undisturbed.percentile(99),
+                node.rest().residentMebibytes());
     }
 
     private record Loss(AtomicInteger count) implements PrimaryListener {

@@ -9,7 +9,8 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.system.harness.ThreeNodes;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
@@ -55,11 +56,11 @@ final class NoisyTenantIT {
 
     private final AtomicInteger lost = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
-    private ThreeNodes cluster;
+    private NodeCluster cluster;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = ThreeNodes.with(folder, "queue: {max_commands: 4000}\n");
+        cluster = ClusterSpec.nodes(3).with("queue: {max_commands: 4000}\n").start(folder);
     }
 
     @AfterEach
@@ -116,7 +117,7 @@ final class NoisyTenantIT {
     }
 
     private ManagedChannel nextNode() {
-        return cluster.channel(calls.getAndIncrement() % 3);
+        return cluster.rawChannel(calls.getAndIncrement() % 3);
     }
 
     /** Reads are rejected first, also while the last check-ins of a flood are queued. */
