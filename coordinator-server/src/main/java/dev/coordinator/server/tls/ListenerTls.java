@@ -7,11 +7,8 @@ import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
@@ -25,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -279,65 +275,6 @@ public final class ListenerTls {
         @Override
         public SSLSessionContext sessionContext() {
             return current.sessionContext();
-        }
-    }
-
-    /** Factory of SSL contexts from TLS material: TLS 1.3 only. */
-    static final class SslContextFactory {
-
-        private static final String PROTOCOL = "TLSv1.3";
-
-        /** A resumed session presents no certificate, so this limits how long an expired one can still be used. */
-        private static final long SESSION_SECONDS = 300;
-
-        private SslContextFactory() {}
-
-        static SslContext server(
-                TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider)
-                throws ConfigurationException {
-            SslContextBuilder builder = SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial))
-                    .clientAuth(
-                            switch (sources.clientAuth()) {
-                                case NONE -> ClientAuth.NONE;
-                                case OPTIONAL -> ClientAuth.OPTIONAL;
-                                case REQUIRED -> ClientAuth.REQUIRE;
-                            });
-            if (!protocols.isEmpty()) {
-                builder.applicationProtocolConfig(new ApplicationProtocolConfig(
-                        ApplicationProtocolConfig.Protocol.ALPN,
-                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                        protocols));
-            }
-            return build(sources, builder.sslProvider(provider), tlsMaterial);
-        }
-
-        static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial) throws ConfigurationException {
-            return build(
-                    sources,
-                    SslContextBuilder.forClient()
-                            .sslProvider(SslProvider.JDK)
-                            .keyManager(tlsMaterial.key(), chain(tlsMaterial))
-                            .endpointIdentificationAlgorithm("HTTPS"),
-                    tlsMaterial);
-        }
-
-        private static SslContext build(TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial)
-                throws ConfigurationException {
-            if (!tlsMaterial.authorities().isEmpty()) {
-                builder.trustManager(tlsMaterial.authorities().toArray(X509Certificate[]::new));
-            }
-            try {
-                return builder.protocols(PROTOCOL)
-                        .sessionTimeout(SESSION_SECONDS)
-                        .build();
-            } catch (SSLException | IllegalArgumentException e) {
-                throw new ConfigurationException(sources.certificate(), "can't be used for TLS: " + e.getMessage());
-            }
-        }
-
-        private static X509Certificate[] chain(TlsMaterial tlsMaterial) {
-            return tlsMaterial.chain().toArray(X509Certificate[]::new);
         }
     }
 

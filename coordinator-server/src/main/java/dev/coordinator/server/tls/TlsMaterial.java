@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Certificates and key of a listener and the authorities that it trusts, validated when they were read.
@@ -124,19 +124,24 @@ record TlsMaterial(
                     + " intermediate certificates to the node's");
         }
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate each : valid) {
-                store.setCertificateEntry(Integer.toString(store.size()), each);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            ((X509TrustManager) factory.getTrustManagers()[0])
-                    .checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            trustManager(valid).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return Optional.empty();
         } catch (GeneralSecurityException | IOException rejected) {
             return Optional.of(String.valueOf(Throwables.getRootCause(rejected).getMessage()));
         }
+    }
+
+    /** The JDK's check of certificates against these authorities. */
+    static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate each : authorities) {
+            store.setCertificateEntry(Integer.toString(store.size()), each);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
     X509Certificate certificate() {

@@ -1,0 +1,79 @@
+package dev.coordinator.server.tls;
+
+import com.google.common.base.Ticker;
+import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
+
+/** Factory of SSL contexts from TLS material: TLS 1.3 only. */
+final class SslContextFactory {
+
+    private static final String PROTOCOL = "TLSv1.3";
+
+    /** A resumed session presents no certificate, so this limits how long an expired one can still be used. */
+    static final long SESSION_SECONDS = 300;
+
+    /** The key passes through a store in memory. The default type would spend a start's time on encrypting it there. */
+    private static final String KEY_STORE = "JKS";
+
+    private SslContextFactory() {}
+
+    static SslContext server(TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider)
+            throws ConfigurationException {
+        SslContextBuilder builder = SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial))
+                .clientAuth(
+                        switch (sources.clientAuth()) {
+                            case NONE -> ClientAuth.NONE;
+                            case OPTIONAL -> ClientAuth.OPTIONAL;
+                            case REQUIRED -> ClientAuth.REQUIRE;
+                        });
+        if (!protocols.isEmpty()) {
+            builder.applicationProtocolConfig(new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    protocols));
+        }
+        return build(sources, builder.sslProvider(provider), tlsMaterial);
+    }
+
+    static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial) throws ConfigurationException {
+        return build(
+                sources,
+                SslContextBuilder.forClient()
+                        .sslProvider(SslProvider.JDK)
+                        .keyManager(tlsMaterial.key(), chain(tlsMaterial))
+                        .endpointIdentificationAlgorithm("HTTPS"),
+                tlsMaterial);
+    }
+
+    private static SslContext build(TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial)
+            throws ConfigurationException {
+        try {
+            if (!tlsMaterial.authorities().isEmpty()) {
+                builder.trustManager(new RecentChains(
+                        TlsMaterial.trustManager(tlsMaterial.authorities()),
+                        InstantSource.system(),
+                        Ticker.systemTicker()));
+            }
+            return builder.protocols(PROTOCOL)
+                    .keyStoreType(KEY_STORE)
+                    .sessionTimeout(SESSION_SECONDS)
+                    .build();
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new ConfigurationException(sources.certificate(), "can't be used for TLS: " + e.getMessage());
+        }
+    }
+
+    private static X509Certificate[] chain(TlsMaterial tlsMaterial) {
+        return tlsMaterial.chain().toArray(X509Certificate[]::new);
+    }
+}
