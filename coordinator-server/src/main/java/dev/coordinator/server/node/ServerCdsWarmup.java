@@ -1,7 +1,9 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.WarmupCall;
-import dev.coordinator.server.tls.CertificateRoles;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -9,10 +11,8 @@ import java.net.ServerSocket;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -23,6 +23,10 @@ final class ServerCdsWarmup {
 
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
+
+    /** The node whose clients use mutual TLS. */
+    private static final int SECURED_NODE = 0;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -41,19 +45,23 @@ final class ServerCdsWarmup {
             members.append("    - {id: n%d, api: \"%s:%d\", raft: \"%s:%d\"}%n"
                     .formatted(node, HOST, api.get(node), HOST, raft.get(node)));
         }
-        makeCertificate(folder);
+        WarmupCertificates.write(folder, HOST);
+        String apiTls = """
+            api: {tls: {certificate: "%1$s/node.crt", key: "%1$s/node.key", client_ca: "%1$s/ca.crt", client_auth: required}}\
+            """.formatted(folder);
         List<String> configurations = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            Path configuration = Files.writeString(
-                    folder.resolve("n" + node + ".yaml"), """
+            Path configuration = Files.writeString(folder.resolve("n" + node + ".yaml"), """
                         node: {id: n%1$d, data_dir: "%2$s/n%1$d"}
                         http: {listen: "%3$s:%4$d"}
-                        raft: {tls: {certificate: "%2$s/node.crt", key: "%2$s/node.key", ca: "%2$s/node.crt"}}
+                        raft: {tls: {certificate: "%2$s/node.crt", key: "%2$s/node.key", ca: "%2$s/ca.crt"}}
+                        %6$s
                         cluster:
                           id: training
                           nodes:
                         %5$s\
-                        """.formatted(node, folder, HOST, http.get(node), members));
+                        """.formatted(
+                            node, folder, HOST, http.get(node), members, node == SECURED_NODE ? apiTls : ""));
             int status = Main.run("bootstrap", "--config", configuration.toString());
             if (status != ServerExitStatus.OK) {
                 System.exit(status);
@@ -61,9 +69,17 @@ final class ServerCdsWarmup {
             configurations.add(configuration.toString());
         }
         configurations.forEach(ServerCdsWarmup::start);
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+                .trustManager(folder.resolve("ca.crt").toFile())
+                .keyManager(
+                        folder.resolve("node.crt").toFile(),
+                        folder.resolve("node.key").toFile())
+                .build();
         long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int node = 0; node < NODES; node++) {
-            while (!answers(http.get(node), api.get(node))) {
+            while (!(node == SECURED_NODE
+                    ? WarmupCall.checkIn(HOST, api.get(node), tls, ATTEMPT_TIMEOUT)
+                    : answers(http.get(node), api.get(node)))) {
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("no answer from node " + node + " within " + TIMEOUT);
                 }
@@ -71,50 +87,6 @@ final class ServerCdsWarmup {
             }
         }
         System.exit(ServerExitStatus.OK);
-    }
-
-    /** With TLS, the first election waits for the first handshake, which loads many classes. */
-    private static void makeCertificate(Path folder) throws Exception {
-        Path file = folder.resolve("node.p12");
-        String password = "training";
-        int status = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                .toString(),
-                        "-genkeypair",
-                        "-alias",
-                        "node",
-                        "-keyalg",
-                        "EC",
-                        "-dname",
-                        "CN=node",
-                        "-ext",
-                        "san=ip:" + HOST + ",uri:" + CertificateRoles.RAFT_PEER,
-                        "-validity",
-                        "1",
-                        "-keystore",
-                        file.toString(),
-                        "-storepass",
-                        password)
-                .inheritIO()
-                .start()
-                .waitFor();
-        if (status != 0) {
-            throw new IOException("keytool ended with " + status);
-        }
-        KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
-        write(
-                folder.resolve("node.crt"),
-                "CERTIFICATE",
-                store.getCertificate("node").getEncoded());
-        write(
-                folder.resolve("node.key"),
-                "PRIVATE KEY",
-                store.getKey("node", password.toCharArray()).getEncoded());
-    }
-
-    private static void write(Path file, String what, byte[] content) throws IOException {
-        String text = Base64.getMimeEncoder().encodeToString(content);
-        Files.writeString(file, "-----BEGIN %1$s-----%n%2$s%n-----END %1$s-----%n".formatted(what, text));
     }
 
     /** A node that stops ends the process with its status. */
@@ -139,7 +111,7 @@ final class ServerCdsWarmup {
         }
     }
 
-    private static boolean answers(int http, int api) {
+    private static boolean answers(int http, int api) throws InterruptedException {
         try {
             URL url = new URL("http://" + HOST + ":" + http + "/v1/pools/training/instances/a:checkIn");
             HttpURLConnection request = (HttpURLConnection) url.openConnection();
@@ -147,7 +119,7 @@ final class ServerCdsWarmup {
             request.setReadTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
             request.setRequestMethod("POST");
             return request.getResponseCode() == HttpURLConnection.HTTP_OK
-                    && WarmupCall.checkIn(HOST, api, ATTEMPT_TIMEOUT);
+                    && WarmupCall.checkIn(HOST, api, InsecureChannelCredentials.create(), ATTEMPT_TIMEOUT);
         } catch (IOException notYet) {
             return false;
         }
