@@ -141,10 +141,10 @@ final class LaunchScriptsTest {
 
     @Test
     void configuredMemoryReplacesTheDefaults() throws Exception {
-        assertThat(arguments("")).contains("-Xms128m -Xmx512m");
-        assertThat(arguments("-Dx=y -Xms100m")).contains("-Xms128m -Xmx512m", "-Xms100m");
+        assertThat(arguments("")).contains("-Xms192m -Xmx512m");
+        assertThat(arguments("-Dx=y -Xms100m")).contains("-Xms192m -Xmx512m", "-Xms100m");
         for (String given : List.of("-Xmx32m", "-Dx=y -XX:MaxRAMPercentage=50", "-XX:MaxHeapSize=32m")) {
-            assertThat(arguments(given)).contains(given).doesNotContain("-Xms128m", "-Xmx512m");
+            assertThat(arguments(given)).contains(given).doesNotContain("-Xms192m", "-Xmx512m");
         }
     }
 
