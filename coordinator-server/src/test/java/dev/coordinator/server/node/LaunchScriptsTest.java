@@ -143,6 +143,10 @@ final class LaunchScriptsTest {
     void configuredMemoryReplacesTheDefaults() throws Exception {
         assertThat(arguments("")).contains("-Xms192m -Xmx512m");
         assertThat(arguments("-Dx=y -Xms100m")).contains("-Xms192m -Xmx512m", "-Xms100m");
+        assertThat(arguments("-Xms512m")).contains("-Xmx512m");
+        for (String above : List.of("-Xms513m", "-Xms1g -Dx=y", "-Xms2048M")) {
+            assertThat(arguments(above)).contains(above).doesNotContain("-Xmx");
+        }
         for (String given : List.of("-Xmx32m", "-Dx=y -XX:MaxRAMPercentage=50", "-XX:MaxHeapSize=32m")) {
             assertThat(arguments(given)).contains(given).doesNotContain("-Xms192m", "-Xmx512m");
         }
@@ -150,7 +154,7 @@ final class LaunchScriptsTest {
 
     @Test
     void serialCollectorIsOnlyForTheDefaultHeap() throws Exception {
-        assertThat(arguments("")).contains("-XX:+UseSerialGC");
+        assertThat(arguments("")).contains("-XX:+UseSerialGC -XX:NewRatio=5");
         assertThat(arguments("-Xmx2g")).doesNotContain("SerialGC");
         assertThat(arguments("-XX:+UseZGC")).doesNotContain("SerialGC");
         assertThat(arguments("", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC")).doesNotContain("SerialGC");
