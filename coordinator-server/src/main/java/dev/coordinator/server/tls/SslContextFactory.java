@@ -9,6 +9,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,7 +24,8 @@ final class SslContextFactory {
     static final long SESSION_SECONDS = 300;
 
     /** The key passes through a store in memory. The default type would spend a start's time on encrypting it there. */
-    private static final String KEY_STORE = "JKS";
+    private static final String KEY_STORE =
+            Security.getAlgorithms("KeyStore").contains("JKS") ? "JKS" : KeyStore.getDefaultType();
 
     private SslContextFactory() {}
 

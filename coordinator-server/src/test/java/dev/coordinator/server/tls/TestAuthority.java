@@ -118,6 +118,11 @@ public final class TestAuthority {
             return this;
         }
 
+        Leaf ed25519() {
+            own = newKeys("Ed25519");
+            return this;
+        }
+
         Leaf onlyFor(KeyPurposeId use) {
             uses = new KeyPurposeId[] {use};
             return this;
@@ -184,7 +189,7 @@ public final class TestAuthority {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
             if (algorithm.equals("EC")) {
                 generator.initialize(new ECGenParameterSpec("secp256r1"));
-            } else {
+            } else if (algorithm.equals("RSA")) {
                 generator.initialize(2048);
             }
             return generator.generateKeyPair();

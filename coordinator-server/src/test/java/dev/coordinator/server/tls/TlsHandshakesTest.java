@@ -50,19 +50,17 @@ final class TlsHandshakesTest {
     private final List<String> threads = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private Instant now = Instant.now();
+    private final TestAuthority authority = new TestAuthority("An authority");
     private ListenerTls tls;
     private SSLContext client;
     private int port;
 
     @BeforeEach
     void listen() throws Exception {
-        TestAuthority authority = new TestAuthority("An authority");
-        Path ca = authority.writeTo(folder, "ca.crt");
+        authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
         tls = ListenerTls.open(ListenerTlsTest.sources(folder), () -> now);
-        client = ClientTls.trusting(ca)
-                .showing(folder.resolve("n1.crt"), folder.resolve("n1.key"))
-                .context();
+        client = newClient();
         Channel listener = new ServerBootstrap()
                 .group(handshakes.group(), loops.group())
                 .channelFactory(loops.tcpServerChannels())
@@ -88,6 +86,12 @@ final class TlsHandshakesTest {
         port = ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
+    private SSLContext newClient() {
+        return ClientTls.trusting(folder.resolve("ca.crt"))
+                .showing(folder.resolve("n1.crt"), folder.resolve("n1.key"))
+                .context();
+    }
+
     @AfterEach
     void stop() throws IOException {
         for (Socket socket : sockets) {
@@ -102,6 +106,34 @@ final class TlsHandshakesTest {
         echo(1);
 
         assertThat(threads).map(name -> name.split("-", -1)[0]).containsExactly("handshake", "echo");
+    }
+
+    @Test
+    void keyThatBoringSslLacksIsServedByTheJdk() {
+        authority.node("n1").ed25519().writeTo(folder, "n1");
+        tls.tick();
+        tls.tick();
+
+        echo(1);
+
+        assertThat(welcomed).singleElement().isNotInstanceOf(ReferenceCountedOpenSslEngine.class);
+    }
+
+    @Test
+    void rsaKeysWorkOnBothSides() {
+        authority.node("n1").rsa().writeTo(folder, "n1");
+        tls.tick();
+        tls.tick();
+        client = newClient();
+
+        echo(1);
+
+        assertThat(welcomed.get(0)
+                        .getSession()
+                        .getLocalCertificates()[0]
+                        .getPublicKey()
+                        .getAlgorithm())
+                .isEqualTo("RSA");
     }
 
     /** The client sends at once, so bytes arrive before, while and after the connection moves. */
