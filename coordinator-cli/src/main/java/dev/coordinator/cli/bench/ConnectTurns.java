@@ -10,14 +10,19 @@ import java.util.Queue;
 final class ConnectTurns {
 
     /** Enough to keep the processors busy while the nodes respond. */
-    private static final int MAX_CONNECTING = 128;
+    static final int USUAL = 128;
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final int max;
     private int connecting;
+
+    ConnectTurns(int max) {
+        this.max = max;
+    }
 
     /** Runs {@code begin}, which must not block, when it is its turn. Each turn must be ended. */
     synchronized void await(Runnable begin) {
-        if (connecting < MAX_CONNECTING) {
+        if (connecting < max) {
             connecting++;
             begin.run();
         } else {

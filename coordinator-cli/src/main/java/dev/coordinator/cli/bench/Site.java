@@ -24,7 +24,7 @@ final class Site implements AutoCloseable {
     private final EventLoopGroup loops =
             new NioEventLoopGroup(Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("site", true));
     private final SiteTally tally = new SiteTally(System.nanoTime());
-    private final ConnectTurns turns = new ConnectTurns();
+    private final ConnectTurns turns;
     private final List<SiteInstance> instances = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -34,8 +34,17 @@ final class Site implements AutoCloseable {
      * @param prefix of the pools
      * @param ramp time over which they start
      * @param maxInterval after which an instance checks in at the latest
+     * @param maxConnecting instances that connect at the same time
      */
-    Site(String prefix, int count, int nodes, SiteInstance.Connector connector, Duration ramp, Duration maxInterval) {
+    Site(
+            String prefix,
+            int count,
+            int nodes,
+            SiteInstance.Connector connector,
+            Duration ramp,
+            Duration maxInterval,
+            int maxConnecting) {
+        turns = new ConnectTurns(maxConnecting);
         for (int number = 0; number < count; number++) {
             SimulatedInstance identity = new SimulatedInstance(
                     prefix + number / INSTANCES_PER_POOL,

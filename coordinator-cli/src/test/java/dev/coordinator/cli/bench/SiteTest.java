@@ -89,6 +89,6 @@ final class SiteTest {
             @Override
             public void close() {}
         };
-        return new Site("pool-", 9, 3, connector, Duration.ZERO, Duration.ofHours(1));
+        return new Site("pool-", 9, 3, connector, Duration.ZERO, Duration.ofHours(1), ConnectTurns.USUAL);
     }
 }

@@ -47,6 +47,11 @@ final class SiteFigures {
             .map(Integer::valueOf)
             .toList();
 
+    /** Instances that connect at the same time in a storm: more than the nodes let begin, so that their queues decide. */
+    private static final int STORM = Integer.getInteger("site.connecting", 1_024);
+
+    private static final int CONNECTED = 300;
+
     @TempDir
     Path folder;
 
@@ -57,12 +62,9 @@ final class SiteFigures {
     @Test
     void steadyLoadAndTheDeathOfAFollower() throws Exception {
         for (int instances : SIZES) {
-            NodeCluster nodes = ClusterSpec.nodes(3)
-                    .withTls(authority)
-                    .requiringClientCertificates()
-                    .start(Files.createTempDirectory(folder, "nodes"));
+            NodeCluster nodes = startNodes();
             Usage own;
-            try (Site site = start(instances, connections(List.of(nodes.endpoints()), nodes.tls())::session, RAMP)) {
+            try (Site site = start(instances, sessions(nodes), RAMP)) {
                 List<ProcessHandle> processes = IntStream.range(0, 3)
                         .mapToObj(node -> nodes.process(node).handle())
                         .toList();
@@ -100,22 +102,52 @@ final class SiteFigures {
     void allConnectAtOnceToNodesThatHaveJustStarted() throws Exception {
         int instances = SIZES.get(SIZES.size() - 1);
         for (int run = 0; run < Integer.getInteger("site.starts", 10); run++) {
-            NodeCluster nodes = ClusterSpec.nodes(3)
-                    .withTls(authority)
-                    .requiringClientCertificates()
-                    .start(Files.createTempDirectory(folder, "nodes"));
-            try (Site site =
-                    start(instances, connections(List.of(nodes.endpoints()), nodes.tls())::session, Duration.ZERO)) {
+            NodeCluster nodes = startNodes();
+            try (Site site = storm(instances, nodes)) {
                 long failed = site.run(PATIENCE, totals -> totals.served() == instances, part -> {})
                         .failed();
                 System.out.printf(
                         "SITE %d instances at once: %d served after %d ms, %d failed attempts%n",
                         instances, site.totals().served(), site.totals().start().toMillis(), failed);
-                assertThat(site.totals().served()).isEqualTo(instances);
+                assertServed(site, instances);
             } finally {
                 nodes.stop();
             }
         }
+    }
+
+    @Test
+    void connectedInstancesAreServedWhileThousandsConnect() throws Exception {
+        int instances = SIZES.get(SIZES.size() - 1) - CONNECTED;
+        NodeCluster nodes = startNodes();
+        try (Site connected = new Site(
+                "site-", CONNECTED, 3, sessions(nodes), Duration.ZERO, Duration.ofSeconds(2), ConnectTurns.USUAL)) {
+            connected.run(PATIENCE, totals -> totals.served() == CONNECTED, part -> {});
+            connected.run(WARM_UP, totals -> false, part -> {});
+            LatencyRecorder before = connected.run(WARM_UP, totals -> false, part -> {});
+            try (Site site = storm(instances, nodes)) {
+                LatencyRecorder during =
+                        connected.run(PATIENCE, totals -> site.totals().served() == instances, part -> {});
+                System.out.printf(
+                        "SITE %d connected instances while %d connect: p99 %s, before %s%n",
+                        CONNECTED,
+                        instances,
+                        LatencyFormat.of(during.percentile(99)),
+                        LatencyFormat.of(before.percentile(99)));
+                assertThat(during.failed()).isZero();
+                assertServed(site, instances);
+                assertServed(connected, CONNECTED);
+            }
+        } finally {
+            nodes.stop();
+        }
+    }
+
+    private static void assertServed(Site site, int instances) {
+        SiteTotals totals = site.totals();
+        assertThat(totals.unexpected()).isEmpty();
+        assertThat(totals.served()).isEqualTo(instances);
+        assertThat(totals.lostLeases()).isZero();
     }
 
     /** With BoringSSL, and without a check of the nodes' certificates. Otherwise this process would be the slowest part of every reconnection. The work of the nodes is the same. */
@@ -134,7 +166,22 @@ final class SiteFigures {
     }
 
     private static Site start(int instances, SiteInstance.Connector connector, Duration ramp) {
-        return new Site("site-", instances, 3, connector, ramp, AS_ASKED);
+        return new Site("site-", instances, 3, connector, ramp, AS_ASKED, ConnectTurns.USUAL);
+    }
+
+    private static Site storm(int instances, NodeCluster nodes) throws SSLException {
+        return new Site("storm-", instances, 3, sessions(nodes), Duration.ZERO, AS_ASKED, STORM);
+    }
+
+    private static SiteInstance.Connector sessions(NodeCluster nodes) throws SSLException {
+        return connections(List.of(nodes.endpoints()), nodes.tls())::session;
+    }
+
+    private NodeCluster startNodes() throws Exception {
+        return ClusterSpec.nodes(3)
+                .withTls(authority)
+                .requiringClientCertificates()
+                .start(Files.createTempDirectory(folder, "nodes"));
     }
 
     private static Usage measure(String server, int instances, Site site, List<ProcessHandle> nodes, int victim)
@@ -170,10 +217,8 @@ final class SiteFigures {
                 steady.failed(),
                 totals.interruptions() - earlier,
                 usage.recovery().toMillis() / 1e3);
-        assertThat(totals.unexpected()).isEmpty();
-        assertThat(totals.served()).isEqualTo(instances);
+        assertServed(site, instances);
         assertThat(totals.waiting()).isZero();
-        assertThat(totals.lostLeases()).isZero();
         assertThat(steady.responses() * 30.0 / MEASURED.toSeconds() / instances)
                 .as("renewals per interval")
                 .isBetween(0.8, 1.2);
