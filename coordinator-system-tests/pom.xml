@@ -100,6 +100,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${forks}</forkCount>
+          <!-- The last classes are short, so that no fork is idle for long. -->
+          <runOrder>alphabetical</runOrder>
+          <!-- The optimizing compiler and G1 would take processor time from the nodes. -->
+          <argLine>${test.jvm} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         </configuration>
         <executions>
           <execution>
@@ -355,6 +359,7 @@
               <includes>
                 <include>**/PeerFigures.java</include>
               </includes>
+              <argLine>${test.jvm}</argLine>
             </configuration>
           </plugin>
         </plugins>
