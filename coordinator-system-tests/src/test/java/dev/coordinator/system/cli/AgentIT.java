@@ -40,7 +40,7 @@ class AgentIT {
     static void start() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
         InstalledTools.require("curl");
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         sockets = Files.createDirectory(folder.resolve("s"));
     }
 
@@ -60,9 +60,14 @@ class AgentIT {
         Process member = cluster.start("member.log", "join", "billing", "a", "--endpoints", socket());
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> Files.readString(cluster.file("member.log")).contains("PRIMARY"));
-        assertThat(checkIn("b")).contains("\"role\":\"ROLE_STANDBY\"").contains("\"instanceId\":\"a\"");
-        assertThat(checkIn("c")).contains("\"role\":\"ROLE_STANDBY\"");
-        assertThat(sessions()).containsExactlyInAnyOrder(0, 0, 1);
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(checkIn("b"))
+                        .contains("\"role\":\"ROLE_STANDBY\"")
+                        .contains("\"instanceId\":\"a\""));
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(checkIn("c")).contains("\"role\":\"ROLE_STANDBY\""));
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(sessions()).containsExactlyInAnyOrder(0, 0, 1));
 
         cluster.nodes().kill(connectedNode());
         await().atMost(ClusterFixture.PATIENCE).until(() -> checkIn("b").contains("\"role\":\"ROLE_STANDBY\""));
@@ -83,7 +88,6 @@ class AgentIT {
         try (var left = Files.list(sockets)) {
             assertThat(left).isEmpty();
         }
-        cluster.nodes().launchMissing();
     }
 
     /** The node whose address is the last one in the agent's log. */

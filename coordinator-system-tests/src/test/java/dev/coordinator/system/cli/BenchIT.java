@@ -63,7 +63,7 @@ class BenchIT {
                     "--warm-up",
                     "0",
                     "--duration",
-                    "1s");
+                    "3s");
             assertThat(number(closed, "answered")).isGreaterThan(8);
             assertThat(number(closed, "failed")).isZero();
         }
@@ -79,7 +79,7 @@ class BenchIT {
                 "--in-flight",
                 "8",
                 "--duration",
-                "1s",
+                "3s",
                 "--warm-up",
                 "0");
         assertThat(number(byHttp, "answered")).isGreaterThan(8);
@@ -97,7 +97,7 @@ class BenchIT {
                 "--interval",
                 "100ms",
                 "--duration",
-                "2s");
+                "4s");
         assertThat(number(site, "answered")).isPositive();
         assertThat(number(site, "primaries")).isEqualTo(10);
         assertThat(number(site, "lostLeases")).isZero();
@@ -171,8 +171,8 @@ class BenchIT {
     }
 
     private JsonObject bench(String... arguments) throws Exception {
-        return cli.runJson(Stream.concat(Stream.of("--timeout", "30s", "bench"), Stream.of(arguments))
-                .toArray(String[]::new));
+        return cli.runJson(
+                Stream.concat(Stream.of("bench"), Stream.of(arguments)).toArray(String[]::new));
     }
 
     private static double number(JsonObject json, String field) {

@@ -20,8 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -40,7 +38,6 @@ class CycleIT {
     private static final List<String> POOLS = List.of("kill", "unelectable", "switchover", "agent");
     private static final String PROGRAM = "src/test/resources/dev/coordinator/system/cli/cycle_program.py";
     private static final String BODY = "{\"electable\": true, \"priority\": 0}";
-    private static final Pattern LEADER = Pattern.compile("\"leaderId\": \"n(\\d)\"");
 
     @TempDir
     private static Path folder;
@@ -96,7 +93,7 @@ class CycleIT {
     @Test
     @Order(2)
     void workMovesWithoutOverlapAndSurvivesTheLeader() throws Exception {
-        cluster.nodes().kill(leader());
+        cluster.nodes().kill(cluster.nodes().awaitLeader());
         double killedAt = lastWork("kill");
         eventually(() -> lastWork("kill") > killedAt + 13);
         assertThat(POOLS).allSatisfy(pool -> assertThat(workers(pool)).containsExactly("a"));
@@ -118,8 +115,10 @@ class CycleIT {
         }
         cluster.run("history", "unelectable", "-o", "json");
         assertThat(cluster.output()).contains("UNELECTABLE").doesNotContain("EXPIRED");
-        assertThat(host("kill-b").get("/v1/container").toString())
-                .contains("\"instance_id\":\"c\",\"priority\":2147483647");
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(host("kill-b").get("/v1/container").toString())
+                                .contains("\"instance_id\":\"c\",\"priority\":2147483647"));
     }
 
     @Test
@@ -127,7 +126,9 @@ class CycleIT {
     void unreachableClusterIsAnErrorInTheEnvelope() throws Exception {
         cluster.nodes().killAll();
 
-        assertThat(errorOf(host("kill-b").checkIn(BODY))).startsWith("503.not-ready the agent can't reach any node");
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(errorOf(host("kill-b").checkIn(BODY)))
+                        .startsWith("503.not-ready the agent can't reach any node"));
         assertThat(POOLS).allSatisfy(pool -> assertThat(workers(pool)).hasSizeLessThan(3));
     }
 
@@ -192,13 +193,6 @@ class CycleIT {
     private static int instancesOf(String pool) throws IOException {
         JsonObject response = host(pool + "-a").get("/v1/container/instances");
         return response.has("error") ? 0 : response.getAsJsonArray("data").size();
-    }
-
-    private static int leader() {
-        cluster.run("status", "-o", "json");
-        Matcher leader = LEADER.matcher(cluster.output());
-        assertThat(leader.find()).as(cluster.output()).isTrue();
-        return Integer.parseInt(leader.group(1));
     }
 
     private record Work(double seconds, String instance) {}

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +56,7 @@ class EveryCommandIT {
     void start() throws Exception {
         list(new Coordctl(ProcessEnvironment.current()).fullCommandLine());
         Files.deleteIfExists(SEEN);
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         await().atMost(ClusterFixture.PATIENCE).until(() -> cli.run("pools").status() == 0);
     }
@@ -116,7 +117,7 @@ class EveryCommandIT {
     }
 
     private void setsAPoolUp() throws Exception {
-        expect(0, POOL, "pool", "set", POOL, "--check-in-interval", "1s", "--lease-ttl", "20s");
+        expect(0, POOL, "pool", "set", POOL, "--check-in-interval", "6s", "--lease-ttl", "20s");
         for (String instance : List.of("app-a", "app-b")) {
             cluster.start(instance + ".log", "join", POOL, instance, "--address", "10.0.0.1:8080", "--label", "zone=a");
             await().atMost(ClusterFixture.PATIENCE)
@@ -203,13 +204,13 @@ class EveryCommandIT {
         List<String> addressed = List.of("--api", nodes.api(fourth), "--raft", nodes.raft(fourth), "--timeout", "40s");
         List<String> later = List.of("--api", nodes.api(fifth), "--raft", nodes.raft(fifth), "--timeout", "40s");
         expect(0, ALL_NODES, "cluster", "status");
-        expect(0, "n3 .*\\b4\\b", with(addressed, "cluster", "add", "n3"));
-        expect(0, "n3", with(addressed, "cluster", "move", "n3"));
-        expect(0, "n3 .*\\b4\\b", with(later, "cluster", "replace", "n3", "n4"));
-        expect(0, "n4 .*\\b3\\b", "cluster", "remove", "n4");
-        expect(0, "n\\d .*n\\d ", "cluster", "transfer-leader");
-        expect(0, "n1", "cluster", "drain", "n1");
-        expect(0, "n1", "cluster", "drain", "n1", "--undo");
+        expectChange("n3 .*\\b4\\b", with(addressed, "cluster", "add", "n3"));
+        expectChange("n3", with(addressed, "cluster", "move", "n3"));
+        expectChange("n3 .*\\b4\\b", with(later, "cluster", "replace", "n3", "n4"));
+        expectChange("n4 .*\\b3\\b", "cluster", "remove", "n4");
+        expectChange("n\\d .*n\\d ", "cluster", "transfer-leader", "--wait-for", "60s");
+        expectChange("n1", "cluster", "drain", "n1");
+        expectChange("n1", "cluster", "drain", "n1", "--undo");
         expect(0, "n3 .*n4 ", "cluster", "history");
         expect(0, " n1 ", "cluster", "keys");
         expect(0, "", "cluster", "rotate-keys", "--yes");
@@ -239,7 +240,7 @@ class EveryCommandIT {
 
     private void runsBenchmarks() throws Exception {
         List<String> few = List.of("--among-others", "--pools", "5", "--in-flight", "5");
-        expect(0, "\\d", with(few, "bench", "check-ins", "--warm-up", "0", "--duration", "1s"));
+        expect(0, "\\d", with(few, "bench", "check-ins", "--warm-up", "0", "--duration", "3s"));
         expect(0, "\\b15\\b", with(few, "bench", "registration"));
         expect(0, "\\b2\\b", "bench", "failover", "--among-others", "--moves", "2");
         expect(0, "\\b15\\b", with(few, "bench", "watchers", "--watchers", "3"));
@@ -258,13 +259,19 @@ class EveryCommandIT {
                 "--interval",
                 "100ms",
                 "--duration",
-                "2s");
+                "3s");
         expect(0, "", "bench", "clean");
     }
 
     private void deletesThePool() throws Exception {
         List<Typed> confirmed = List.of(new Typed(POOL, POOL + "\n"));
-        checkResult(cli.runTyping(confirmed, COLUMNS, "pool", "delete", POOL), 0, POOL, "pool", "delete", POOL);
+        checkResult(
+                cli.runTyping(confirmed, COLUMNS, "pool", "delete", POOL, "--timeout", "30s"),
+                0,
+                POOL,
+                "pool",
+                "delete",
+                POOL);
         expect(0, POOL, "pools");
     }
 
@@ -274,6 +281,14 @@ class EveryCommandIT {
 
     private void expect(int status, String pattern, String... command) throws Exception {
         checkResult(cli.runOnTerminal(COLUMNS, command), status, pattern, command);
+    }
+
+    /** For a change of the nodes, which is rejected with status 5 until all nodes know the previous one. */
+    private void expectChange(String pattern, String... command) throws Exception {
+        TerminalResult seen = await().atMost(ClusterFixture.PATIENCE.multipliedBy(2))
+                .pollDelay(Duration.ZERO)
+                .until(() -> cli.runOnTerminal(COLUMNS, command), result -> result.status() != 5);
+        checkResult(seen, 0, pattern, command);
     }
 
     /** For a command that continues until Ctrl-C, which is typed once it has shown this text. */

@@ -62,7 +62,7 @@ class ManyPoolsIT {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         await().atMost(ClusterFixture.PATIENCE).until(() -> cli.run("pools").status() == 0);
     }
@@ -90,7 +90,7 @@ class ManyPoolsIT {
                 .mapToObj(pool -> "  " + name(pool) + ":\n    lease_ttl: 5m\n    drain_timeout: 4m\n")
                 .collect(Collectors.joining("", "pools:\n", ""));
         Path file = Files.writeString(folder.resolve("pools.yaml"), text + "  wrong:\n    lease_ttl: 1s\n");
-        ClusterCli.Result rejected = cli.run("apply", "-f", file.toString(), "--timeout", "30s");
+        ClusterCli.Result rejected = cli.run("apply", "-f", file.toString());
         assertThat(rejected.status()).isEqualTo(2);
         assertThat(rejected.err()).contains("pools.yaml:195:5: wrong.lease_ttl: at least 3 times check_in_interval");
         assertThat(run("export")).isEqualTo("pools: {}\n");
@@ -150,9 +150,8 @@ class ManyPoolsIT {
         CompletableFuture<String> drain = CompletableFuture.supplyAsync(
                 () -> run("drain", "--label", "host=h0"), task -> new Thread(task, "drain").start());
         await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() > before);
-        String leader = await().atMost(ClusterFixture.PATIENCE)
-                .until(() -> cli.run("status", "-o", "json").out(), status -> status.contains("\"leaderId\": \"n"));
-        cluster.nodes().kill(Integer.parseInt(leader.replaceFirst("(?s).*?\"leaderId\": \"n(\\d)\".*", "$1")));
+
+        cluster.nodes().kill(cluster.nodes().awaitLeader());
         mayStop.complete(null);
         drain.get();
 
@@ -183,8 +182,7 @@ class ManyPoolsIT {
     }
 
     private String run(String... command) {
-        return cli.runOk(
-                Stream.concat(Stream.of("--timeout", "30s"), Stream.of(command)).toArray(String[]::new));
+        return cli.runOk(command);
     }
 
     private JsonArray steps(String... command) {

@@ -11,6 +11,7 @@ import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.NodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ class NodesStoryIT {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         nodes = cluster.nodes();
         cli = new ClusterCli(cluster, nodes.endpointList());
         cluster.pool(POOL, "60s");
@@ -86,7 +87,7 @@ class NodesStoryIT {
         assertThat(refused.status()).as(refused.toString()).isEqualTo(5);
         assertThat(nodes.process(node).stop()).isEqualTo(143);
         seesThatOneIsDown(leader);
-        nodes.launchMissing();
+        nodes.startMissing();
         awaitReachable(3);
     }
 
@@ -121,13 +122,13 @@ class NodesStoryIT {
     }
 
     private void handsLeadershipOver() throws Exception {
-        String before = await().atMost(ClusterFixture.PATIENCE).until(this::leader, leader -> !leader.isEmpty());
+        String before = leader();
         String next = "n" + (number(before) + 1) % 3;
 
         // Right after a start a node may still be catching up; that is rejected, and may be repeated.
         Result handed = await().atMost(ClusterFixture.PATIENCE)
                 .until(
-                        () -> cli.run("cluster", "transfer-leader", "--to", next, "-o", "json"),
+                        () -> cli.run("cluster", "transfer-leader", "--to", next, "--wait-for", "60s", "-o", "json"),
                         outcome -> outcome.status() != 5);
 
         assertThat(handed.status()).as(handed.toString()).isZero();
@@ -148,7 +149,7 @@ class NodesStoryIT {
         cli.runOk("cluster", "add", "n3", "--api", nodes.api(node), "--raft", nodes.raft(node), "--timeout", "40s");
 
         assertThat(reachable()).hasSize(4);
-        assertThat(voters()).containsExactly("n0", "n1", "n2", "n3");
+        awaitVoters("n0", "n1", "n2", "n3");
         return node;
     }
 
@@ -170,14 +171,19 @@ class NodesStoryIT {
 
         assertThat(replaced.status()).as(replaced.toString()).isZero();
         nodes.kill(old);
-        assertThat(voters()).containsExactly("n0", "n1", "n2", "n4");
+        awaitVoters("n0", "n1", "n2", "n4");
         return node;
     }
 
     private void moves(int node) throws Exception {
         nodes.node(node).moveElsewhere();
 
-        cli.runOk("cluster", "move", "n4", "--api", nodes.api(node), "--raft", nodes.raft(node));
+        Result moved = await().atMost(ClusterFixture.PATIENCE)
+                .until(
+                        () -> cli.run("cluster", "move", "n4", "--api", nodes.api(node), "--raft", nodes.raft(node)),
+                        NodesStoryIT::isFinal);
+
+        assertThat(moved.status()).as(moved.toString()).isZero();
 
         awaitReachable(4);
         assertThat(cli.runOk("cluster", "status", "-o", "wide")).contains(nodes.api(node), nodes.raft(node));
@@ -192,7 +198,7 @@ class NodesStoryIT {
 
         assertThat(removed.status()).as(removed.toString()).isZero();
         nodes.kill(node);
-        assertThat(voters()).containsExactly("n0", "n1", "n2");
+        awaitVoters("n0", "n1", "n2");
         assertThat(cli.run("cluster", "remove", "n4").status()).isEqualTo(3);
         assertThat(reachable()).containsExactlyInAnyOrder("n0", "n1", "n2");
     }
@@ -204,7 +210,7 @@ class NodesStoryIT {
                     List.of("cluster", "status"),
                     List.of("cluster", "status", "-o", "wide"),
                     List.of("cluster", "remove", "n4"),
-                    List.of("cluster", "add", "n7", "--api", "127.0.0.1:1", "--raft", "127.0.0.1:2"),
+                    List.of("cluster", "add", "n7", "--api", "127.0.0.1:1", "--raft", "127.0.0.1:2", "--timeout", "2s"),
                     List.of("cluster", "drain", "--help"))) {
                 cli.runOnTerminal(columns, command.toArray(String[]::new));
             }
@@ -249,10 +255,21 @@ class NodesStoryIT {
         }
     }
 
-    /** The node that most nodes follow; empty when there is none now. */
-    private String leader() throws Exception {
-        Result outcome = cli.run("status", "-o", "json");
-        return ClusterCli.parseJson(outcome.out()).get("leaderId").getAsString();
+    /** Waits until most nodes follow one node, and returns its id. */
+    private String leader() {
+        return await().atMost(ClusterFixture.PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> ClusterCli.parseJson(
+                                        cli.run("status", "-o", "json").out())
+                                .get("leaderId")
+                                .getAsString(),
+                        id -> !id.isEmpty());
+    }
+
+    private void awaitVoters(String... ids) {
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(voters()).containsExactly(ids));
     }
 
     private static int number(String id) {
@@ -271,8 +288,8 @@ class NodesStoryIT {
                 .toList();
     }
 
-    /** A new node may need longer to start than a command waits for it. Then the operator repeats the command. */
+    /** The operator repeats a command if the previous change is still under way, or the new node is still starting. */
     private static boolean isFinal(Result result) {
-        return result.status() == 0 || !result.err().contains("can't reach the node yet");
+        return result.status() == 0 || (result.status() != 5 && !result.err().contains("can't reach the node yet"));
     }
 }

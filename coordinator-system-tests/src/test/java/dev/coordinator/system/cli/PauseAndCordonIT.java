@@ -36,7 +36,7 @@ class PauseAndCordonIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         cluster.pool(POOL, "10m");
     }
@@ -149,8 +149,8 @@ class PauseAndCordonIT {
     @Test
     void keysAreRotatedAndTheNodesHaveNoHistoryYet() throws Exception {
         assertThat(cli.runJson("cluster", "history").getAsJsonArray("changes")).isEmpty();
-        JsonArray before = keys();
-        assertThat(before).hasSize(3).noneMatch(PauseAndCordonIT::isRetiring);
+        JsonArray before = await().atMost(ClusterFixture.PATIENCE).until(this::keys, keys -> keys.size() == 3);
+        assertThat(before).noneMatch(PauseAndCordonIT::isRetiring);
 
         cli.runOk("cluster", "rotate-keys", "--comment", "yearly");
 

@@ -39,16 +39,16 @@ class PoolStoryIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new ClusterFixture(folder, 3);
+        cluster = ClusterFixture.withSteadyLeader(folder);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
     }
 
     /** Each test has a pool of its own. */
     @BeforeEach
     void startMissingNodesAndJoin(TestInfo test) throws Exception {
-        cluster.nodes().launchMissing();
+        cluster.nodes().startMissing();
         pool = test.getTestMethod().orElseThrow().getName();
-        cluster.pool(pool, "20s");
+        cluster.pool(pool, "8s", "30s"); // A successor that is half an interval late is passed over.
         for (String instance : List.of("app-a", "app-b", "app-c")) {
             cluster.start(log(instance), "join", pool, instance, "--address", "10.0.0.1:80");
             await().atMost(ClusterFixture.PATIENCE)
@@ -114,7 +114,7 @@ class PoolStoryIT {
     }
 
     private void schedulesOneThatIsDone() throws Exception {
-        cli.runOk("switchover", pool, "--to", "app-c", "--at", "in 4s");
+        cli.runOk("switchover", pool, "--to", "app-c", "--at", "in 7s");
 
         await().atMost(ClusterFixture.PATIENCE).until(() -> primary().equals("app-c"));
         assertThat(changes().map(change -> text(change, "kind")))

@@ -26,13 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code coordctl run} while it, its program or the nodes are killed or suspended, observed by what the programs write.
- * Leases last 2.7 s and are renewed every second.
+ * Leases are renewed every second, and expire only in tests that shorten them.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class RunIT {
 
-    private static final double LEASE = 2.7;
+    /** Long enough for a pause of the machine; an instance counts on nine tenths of it. */
+    private static final String SHORT_TTL = "8s";
+
+    private static final double LEASE = 7.2;
     private static final String STUBBORN = "stubborn";
+
+    /** A stubborn program uses all of this time, and a second run waits as long for the program of the first. */
+    private static final String SHORT_STOP = "--stop-timeout=1s";
 
     @TempDir
     private static Path folder;
@@ -50,7 +56,7 @@ class RunIT {
     @BeforeEach
     void makePool(TestInfo test) {
         pool = test.getTestMethod().orElseThrow().getName();
-        cluster.pool(pool, "3s");
+        cluster.pool(pool, "5m");
     }
 
     /** No test may run two programs of a pool at the same time. */
@@ -68,8 +74,7 @@ class RunIT {
 
     @Test
     void aKilledCoordctlTakesItsProgramAlongAndItsNextRunFollowsAtOnce() throws Exception {
-        cluster.pool(pool, "60s"); // The lease has not expired when the next run begins.
-        Process first = run("a", STUBBORN);
+        Process first = runStubborn();
         ProgramRun before = cluster.awaitProgram(pool, 0);
 
         first.destroyForcibly().waitFor();
@@ -95,9 +100,11 @@ class RunIT {
 
     @Test
     void aSuspendedCoordctlLosesItsProgramBeforeItsLease() throws Exception {
-        Process frozen = run("a", STUBBORN);
+        cluster.pool(pool, SHORT_TTL);
+        Process frozen = runStubborn();
         ProgramRun before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
+        awaitSuccessor();
 
         ClusterFixture.signal("STOP", frozen.pid());
         ProgramRun after = cluster.awaitProgram(pool, 1);
@@ -143,14 +150,16 @@ class RunIT {
 
     @Test
     void withoutNodesTheProgramRunsUntilTheLocalLeaseEnds() throws Exception {
-        Process run = run("a", STUBBORN);
+        cluster.pool(pool, SHORT_TTL);
+        Process run = runStubborn();
         cluster.awaitProgram(pool, 0);
 
+        double beforeKill = uptime();
         cluster.nodes().kill(0);
         double killed = uptime();
         cluster.awaitEnd(cluster.programs(pool).get(0));
         ProgramRun before = cluster.programs(pool).get(0);
-        assertThat(before.last()).isBetween(killed, killed + LEASE);
+        assertThat(before.last()).isBetween(beforeKill, killed + LEASE);
         assertThat(run.isAlive()).isTrue();
         cluster.nodes().launchMissing();
 
@@ -171,7 +180,7 @@ class RunIT {
         watchdog.destroyForcibly();
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> cluster.watchdogs().stream()
-                        .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool)));
+                        .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool) && holdsItsLock(each)));
         assertThat(program.isAlive()).isTrue();
         run.destroyForcibly().waitFor();
 
@@ -180,10 +189,18 @@ class RunIT {
 
     @Test
     void aSecondRunIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
-        Process run = run("a", STUBBORN);
+        Process run = runStubborn();
         ProgramRun orphan = cluster.awaitProgram(pool, 0);
         String[] again = {
-            "run", "--pool", pool, "--id", "a", "--state-dir", cluster.state().toString(), "true"
+            "run",
+            "--pool",
+            pool,
+            "--id",
+            "a",
+            SHORT_STOP,
+            "--state-dir",
+            cluster.state().toString(),
+            "true"
         };
 
         assertThat(cluster.runProcess(again)).isEqualTo(5);
@@ -213,7 +230,7 @@ class RunIT {
                         "--on-standby",
                         "echo down" + logVariables + "; sleep 60",
                         "--hook-timeout",
-                        "500ms"));
+                        "4s"));
         String whose = pool + " a " + cluster.awaitProgram(pool, 0).epoch();
         assertThat(hookLog).hasContent("up " + whose + " GRANTED");
 
@@ -227,7 +244,6 @@ class RunIT {
 
     @Test
     void anUnhealthyPrimaryStopsItsProgramAndReleasesTheLease() throws Exception {
-        cluster.pool(pool, "5m"); // The rival must not depend on an expiry.
         Path healthy = Files.createFile(cluster.file("healthy"));
         Process run = cluster.startRun(
                 pool,
@@ -326,7 +342,7 @@ class RunIT {
      */
     @Test
     void aProgramThatClosedItsLockPreventsASecondOne() throws Exception {
-        Process run = cluster.startRun(pool, "a", List.of(), STUBBORN, "closed");
+        Process run = cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN, "closed");
         ProgramRun orphan = cluster.awaitProgram(pool, 0);
         ProcessHandle watchdog = watchdogOf(pool);
         ClusterFixture.signal("STOP", watchdog.pid());
@@ -340,6 +356,7 @@ class RunIT {
                         pool,
                         "--id",
                         "a",
+                        SHORT_STOP,
                         "--state-dir",
                         cluster.state().toString(),
                         "true"))
@@ -349,8 +366,12 @@ class RunIT {
         ClusterFixture.signal("KILL", orphan.process());
     }
 
-    private Process run(String instance, String... programArguments) throws Exception {
-        return cluster.startRun(pool, instance, List.of(), programArguments);
+    private Process run(String instance) throws Exception {
+        return cluster.startRun(pool, instance, List.of());
+    }
+
+    private Process runStubborn() throws Exception {
+        return cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN);
     }
 
     private static void stop(Process run, int status) throws InterruptedException {
@@ -367,6 +388,11 @@ class RunIT {
                 .filter(each -> isOf(each, pool))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Only then has it received its script. */
+    private static boolean holdsItsLock(ProcessHandle watchdog) {
+        return Files.exists(Path.of("/proc/" + watchdog.pid() + "/fd/9"));
     }
 
     private static boolean isOf(ProcessHandle watchdog, String pool) {

@@ -29,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class RunThreeNodesIT {
 
-    private static final String STUBBORN = "stubborn";
-    private static final Pattern LEADER = Pattern.compile("\"leaderId\": \"n(\\d)\"");
     private static final Pattern REMAINING = Pattern.compile("\"leaseRemainingMs\": \"(\\d+)\"");
 
     private static final Pattern SEQUENCE_OF_A = Pattern.compile("(?s)\"instanceId\": \"a\".*?\"seq\": \"(\\d+)\"");
@@ -49,7 +47,8 @@ class RunThreeNodesIT {
     }
 
     @BeforeEach
-    void namePool(TestInfo test) {
+    void startMissingNodesAndNamePool(TestInfo test) throws IOException {
+        cluster.nodes().startMissing();
         pool = test.getTestMethod().orElseThrow().getName();
     }
 
@@ -73,11 +72,11 @@ class RunThreeNodesIT {
         ProgramRun before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
-        int old = awaitLeader();
+        int old = cluster.nodes().awaitLeader();
 
         cluster.nodes().kill(old);
         awaitRenewal();
-        assertThat(awaitLeader()).isNotEqualTo(old);
+        assertThat(cluster.nodes().awaitLeader()).isNotEqualTo(old);
         cluster.nodes().launchMissing();
 
         assertThat(cluster.programs(pool)).hasSize(1);
@@ -108,15 +107,17 @@ class RunThreeNodesIT {
      */
     @Test
     void withoutNodesTheProgramRunsForItsLeaseAndNoLonger() throws Exception {
-        cluster.pool(pool, "12s");
-        double lease = 12 * 0.9;
-        Process run = run("a", STUBBORN);
+        cluster.pool(pool, "18s");
+        double lease = 18 * 0.9;
+        Process run = runStubborn("a");
         ProgramRun before = cluster.awaitProgram(pool, 0);
         String other = pool + "-too";
-        cluster.pool(other, "12s");
+        cluster.pool(other, "18s");
         Process obedient = cluster.startRun(other, "b", List.of());
         ProgramRun obeying = cluster.awaitProgram(other, 0);
-        await().atMost(ClusterFixture.PATIENCE).until(() -> remainingMillis() > 11_000);
+        await().atMost(ClusterFixture.PATIENCE)
+                .until(() -> remainingMillis(pool) > 16_900 && remainingMillis(other) > 16_900);
+        double beforeKill = uptime();
 
         cluster.nodes().killAll();
         double killed = uptime();
@@ -124,8 +125,8 @@ class RunThreeNodesIT {
         cluster.awaitEnd(before);
 
         double last = cluster.programs(pool).get(0).last();
-        assertThat(last).isBetween(killed + lease / 2, killed + lease);
-        assertThat(cluster.programs(other).get(0).last()).isBetween(killed + lease * 0.6, killed + lease);
+        assertThat(last).isBetween(beforeKill + lease / 2, killed + lease);
+        assertThat(cluster.programs(other).get(0).last()).isBetween(beforeKill + lease * 0.6, killed + lease);
         obedient.destroy();
         cluster.nodes().launchMissing();
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
@@ -137,13 +138,13 @@ class RunThreeNodesIT {
     @Test
     void aSuspendedRunLosesItsProgramEvenWhenTheLeaderIsLost() throws Exception {
         cluster.pool(pool, "12s");
-        Process frozen = run("a", STUBBORN);
+        Process frozen = runStubborn("a");
         ProgramRun before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
 
         ClusterFixture.signal("STOP", frozen.pid());
-        cluster.nodes().kill(awaitLeader());
+        cluster.nodes().kill(cluster.nodes().awaitLeader());
         ProgramRun after = cluster.awaitProgramOf("b", pool, before);
 
         assertThat(after.epoch()).isGreaterThan(before.epoch());
@@ -158,11 +159,11 @@ class RunThreeNodesIT {
 
     @Test
     void aWatchResumesAtAnotherNodeWhenItsNodeIsFrozen() throws Exception {
-        cluster.pool(pool, "60s");
-        await().atMost(ClusterFixture.PATIENCE)
-                .until(() -> cluster.run("--endpoints", cluster.nodes().api(0), "pool", pool) == 0);
-        Process watch = cluster.start("watch.log", "watch", pool, "-o", "json");
+        cluster.pool(pool, "40s");
+        Process watch = cluster.start("watch.log", "watch", pool, "-o", "json", "--timeout", "15s");
         Path watched = cluster.file("watch.log");
+        await().atMost(ClusterFixture.PATIENCE)
+                .until(() -> Files.readString(watched).contains(pool));
         Process run = run("a");
         cluster.awaitProgram(pool, 0);
         await().atMost(ClusterFixture.PATIENCE)
@@ -184,8 +185,13 @@ class RunThreeNodesIT {
         assertThat(Files.readString(watched)).containsOnlyOnce("CHANGE_KIND_GRANTED");
     }
 
-    private Process run(String instance, String... programArguments) throws Exception {
-        return cluster.startRun(pool, instance, List.of(), programArguments);
+    private Process run(String instance) throws Exception {
+        return cluster.startRun(pool, instance, List.of());
+    }
+
+    /** Its program ignores TERM, so each stop needs all the time that it is given. */
+    private Process runStubborn(String instance) throws Exception {
+        return cluster.startRun(pool, instance, List.of("--stop-timeout=1s"), "stubborn");
     }
 
     private static void stop(Process run, int status) throws InterruptedException {
@@ -208,18 +214,8 @@ class RunThreeNodesIT {
     }
 
     /** Remaining time of the lease by cluster time; 0 if no node responds. */
-    private long remainingMillis() throws Exception {
-        return cluster.run("pool", pool, "-o", "json") == 0 ? number(REMAINING) : 0;
-    }
-
-    private static int awaitLeader() {
-        return await().atMost(ClusterFixture.PATIENCE)
-                .until(
-                        () -> {
-                            cluster.run("status", "-o", "json");
-                            return (int) number(LEADER);
-                        },
-                        leader -> leader >= 0);
+    private long remainingMillis(String name) throws Exception {
+        return cluster.run("pool", name, "-o", "json") == 0 ? number(REMAINING) : 0;
     }
 
     private static long number(Pattern pattern) throws IOException {

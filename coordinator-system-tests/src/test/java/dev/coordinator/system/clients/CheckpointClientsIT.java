@@ -8,6 +8,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
@@ -60,7 +61,6 @@ final class CheckpointClientsIT {
 
         try (TestNode node = ClusterSpec.embedded("checkpoint-clients").startOne(folder);
                 Coordinator coordinator = Coordinator.connect(node.api())) {
-            await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
             Membership first = coordinator.join(MEMBER);
             first.whilePrimary(epoch -> {
                 try {
@@ -109,8 +109,7 @@ final class CheckpointClientsIT {
         builder.environment().put("COORDINATOR_URLS", url);
         builder.environment().put("PYTHONPATH", CLIENTS.resolve("python").toString());
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-        builder.environment()
-                .put("GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
+        builder.environment().put("GOCACHE", GoProgram.CACHE.toString());
         builder.environment().put("GOPROXY", "off");
         Process process = builder.start();
         processes.add(process);

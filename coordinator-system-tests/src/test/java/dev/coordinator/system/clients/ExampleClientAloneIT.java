@@ -34,7 +34,7 @@ final class ExampleClientAloneIT {
     @Test
     void leaseOfABashClientEndsAlthoughTheUptimeIsSetBack() throws Exception {
         showUptime(5_000);
-        try (GrantingNode node = new GrantingNode(5_000)) {
+        try (GrantingNode node = new GrantingNode(10_000)) {
             Instance instance = startBash(node);
             try {
                 await().atMost(PATIENCE).until(instance::isPrimary);
@@ -122,6 +122,6 @@ final class ExampleClientAloneIT {
 
     private void showUptime(int seconds) throws IOException {
         Path next = Files.writeString(folder.resolve("uptime.new"), seconds + ".00 1.00\n");
-        Files.move(next, folder.resolve("uptime"), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(next, folder.resolve("uptime"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

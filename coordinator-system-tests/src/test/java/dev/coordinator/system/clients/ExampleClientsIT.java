@@ -41,7 +41,6 @@ final class ExampleClientsIT {
     @BeforeAll
     static void start() throws Exception {
         node = ClusterSpec.embedded("example-clients").startOne(nodeFolder);
-        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
     }
 
     @AfterAll
@@ -61,7 +60,7 @@ final class ExampleClientsIT {
     void standbyTakesOverWhenThePrimaryDiesIsAskedToStopLeavesOrIsReplaced(ExampleClient client) throws Exception {
         List<String> command = client.command(folder);
         pool = client.name();
-        node.rest().send("PATCH", path("/settings"), "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
+        node.rest().send("PATCH", path("/settings"), "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"10000\"}");
         Instance first = starts(command, "a");
         await().atMost(PATIENCE).until(first::isPrimary);
         Instance second = starts(command, "b");

@@ -43,7 +43,6 @@ final class ExampleTimerIT {
         InstalledTools.require("curl");
         InstalledTools.require("jq");
         node = ClusterSpec.embedded("dev-node").startOne(nodeFolder);
-        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
     }
 
     @AfterAll
@@ -63,20 +62,20 @@ final class ExampleTimerIT {
     void jobMayRunOnThePrimarysHostWhileEnoughOfTheLeaseIsLeft() throws Exception {
         assertThat(mayRun("x", 60)).isEqualTo("1: ");
 
-        assertThat(checksIn("x")).startsWith("0: ");
-        assertThat(checksIn("y")).startsWith("0: ");
+        checksIn("x");
+        checksIn("y");
         assertThat(mayRun("x", 60)).startsWith("0: ").isNotEqualTo("0: ");
         assertThat(mayRun("x", 120)).isEqualTo("1: ");
         assertThat(mayRun("y", 60)).isEqualTo("1: ");
 
         node.rest().send("POST", "/v1/pools/demo/instances/x:leave", "{}");
-        assertThat(checksIn("y")).startsWith("0: ");
+        checksIn("y");
         assertThat(mayRun("y", 60)).startsWith("0: ").isNotEqualTo("0: ");
-        assertThat(checksIn("x")).startsWith("0: ");
+        checksIn("x");
         assertThat(mayRun("x", 60)).isEqualTo("1: ");
 
         node.close();
-        assertThat(checksIn("y")).startsWith("1: ");
+        assertThat(triesToCheckIn("y")).startsWith("1: ");
         assertThat(mayRun("y", 60)).startsWith("0: ");
         node.start();
     }
@@ -86,12 +85,12 @@ final class ExampleTimerIT {
         pool = "nightly";
         assertThat(runsTheJob()).isEqualTo("0: ");
 
-        assertThat(checksIn("x")).startsWith("0: ");
+        checksIn("x");
         assertThat(runsTheJob()).matches("0: job --token [1-9][0-9]* \\(2\\)");
 
         node.rest().send("POST", "/v1/pools/nightly/instances/x:leave", "{}");
         checksIn("y");
-        assertThat(checksIn("x")).startsWith("0: ");
+        checksIn("x");
         assertThat(runsTheJob()).isEqualTo("0: ");
     }
 
@@ -141,7 +140,14 @@ final class ExampleTimerIT {
         assertThat(printed).startsWith("0: ").doesNotContain("Unknown", "no effect", "not executable");
     }
 
-    private String checksIn(String host) throws IOException, InterruptedException {
+    /** The script gives up after three seconds, and its timer runs it again. */
+    private void checksIn(String host) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(triesToCheckIn(host)).startsWith("0: "));
+    }
+
+    private String triesToCheckIn(String host) throws IOException, InterruptedException {
         return runs(List.of(script("coordinator-check-in"), pool, host, place(host)));
     }
 

@@ -1,7 +1,6 @@
 package dev.coordinator.system.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
@@ -9,7 +8,6 @@ import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +66,6 @@ final class OpenApiIT {
         run(tool("tsc").toString(), "--project", folder.toString());
 
         try (TestNode node = ClusterSpec.embedded("dev-node").startOne(folder)) {
-            await().atMost(Duration.ofSeconds(30)).until(node.rest()::isReady);
             run("node", folder.resolve("out").resolve("check-in.js").toString(), node.url());
 
             assertThat(node.rest()

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.InstalledTools;
@@ -38,8 +39,7 @@ final class RecipesIT {
     private static final Path CLIENTS =
             Path.of("..", "clients").toAbsolutePath().normalize();
     private static final Path RECIPES = CLIENTS.resolve("recipes");
-    private static final String GO_CACHE =
-            "GOCACHE=" + Path.of("target", "go-cache").toAbsolutePath();
+    private static final String GO_CACHE = "GOCACHE=" + GoProgram.CACHE;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SQL = """
             import sqlite3, sys
@@ -69,13 +69,12 @@ final class RecipesIT {
     @BeforeAll
     static void start() throws Exception {
         node = ClusterSpec.embedded("recipes").startOne(nodeFolder);
-        await().atMost(PATIENCE).ignoreExceptions().until(node.rest()::isReady);
         for (String pool : List.of("nightly", "schema", "orders", "gateway", "reports")) {
             node.rest()
                     .send(
                             "PATCH",
                             "/v1/pools/" + pool + "/settings",
-                            "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"5000\"}");
+                            "{\"checkInIntervalMs\": \"1000\", \"leaseTtlMs\": \"10000\"}");
         }
     }
 

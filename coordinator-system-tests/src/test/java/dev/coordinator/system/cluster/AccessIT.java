@@ -18,7 +18,6 @@ import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
-import dev.coordinator.v1.StatusResponse;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -146,11 +145,12 @@ final class AccessIT {
                 .getChangesList();
         assertThat(history.get(0).getActor()).isEqualTo("ops from 127.0.0.1 for another operator");
         Path trail = folder.resolve("n" + follower + ".audit");
-        await().atMost(PATIENCE).until(() -> Files.readString(trail).contains("call=Pause"));
-        assertThat(Files.readString(trail))
-                .contains("event=operation principal=ops credential=token from=\"127.0.0.1\" edge=grpc call=Pause"
-                        + " verb=operate pool=\"pool-3\" outcome=OK")
-                .doesNotContain("Bearer");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Files.readString(trail))
+                        .contains(
+                                "event=operation principal=ops credential=token from=\"127.0.0.1\" edge=grpc call=Pause"
+                                        + " verb=operate pool=\"pool-3\" outcome=OK"));
+        assertThat(Files.readString(trail)).doesNotContain("Bearer");
     }
 
     @Test
@@ -161,7 +161,7 @@ final class AccessIT {
                 .until(() -> nodes.status(0)
                         .filter(status -> status.getAccess().getReloadFailedMs() > 0)
                         .isPresent());
-        assertThat(nodes.status(0).map(StatusResponse::getAccess).orElseThrow().getReloadFailure())
+        assertThat(nodes.node(0).awaitStatus().getAccess().getReloadFailure())
                 .contains("access.yaml:1:1: principles: unknown key; did you mean principals?");
         assertThat(allKnow("first")).isTrue();
         assertThat(ClusterServiceGrpc.newBlockingStub(nodes.channel(0))

@@ -75,7 +75,8 @@ final class BackupIT {
         for (int pool = 0; pool < POOLS; pool++) {
             checkIn(old.channel(0), "pool-" + pool, 2);
         }
-        killAll(old, old.status(0).orElseThrow().getAppliedIndex());
+        old.awaitCaughtUp();
+        old.killAll();
         Path configuration = folder.resolve("old/n2.yaml");
         Path file = folder.resolve("survivor.backup");
         assertThat(run("recover", "--config", configuration, file, "--confirm", "another-cluster"))
@@ -134,20 +135,6 @@ final class BackupIT {
         assertThat(run("bootstrap", "--if-needed", "--config", configuration)).isZero();
     }
 
-    /** Kills all nodes once each has applied this index. */
-    private static void killAll(NodeCluster cluster, long index) throws InterruptedException {
-        for (int node = 0; node < 3; node++) {
-            int asked = node;
-            await().atMost(PATIENCE)
-                    .until(() -> cluster.status(asked)
-                            .filter(status -> status.getAppliedIndex() >= index)
-                            .isPresent());
-        }
-        for (int node = 0; node < 3; node++) {
-            cluster.kill(node);
-        }
-    }
-
     private void assertNothingIsGrantedUntilUnsafeNow(Channel channel) {
         assertThat(highestEpoch.get()).isPositive();
         await().atMost(PATIENCE)
@@ -159,7 +146,6 @@ final class BackupIT {
         assertThat(quiet.getRole()).isEqualTo(Role.ROLE_STANDBY);
 
         PoolOperationsServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .failOver(FailOverRequest.newBuilder()
                         .setPool("pool-1")
                         .setUnsafeNow(true)
@@ -172,7 +158,6 @@ final class BackupIT {
 
     private CheckInResponse checkIn(Channel channel, String pool, long seq) {
         CheckInResponse answer = LeaseServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .checkIn(CheckInRequest.newBuilder()
                         .setPool(pool)
                         .setInstanceId("a")
@@ -185,7 +170,6 @@ final class BackupIT {
 
     private static Pool pool(Channel channel) {
         return PoolServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .getPool(GetPoolRequest.newBuilder().setPool("pool-1").build())
                 .getPool();
     }

@@ -9,10 +9,6 @@ import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +39,8 @@ final class BootstrapIT {
 
     @Test
     void nodeThatLostItsDiskIsRejectedAndAnExistingFolderIsUnchanged() throws Exception {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> publishedKeys() == 3);
+        await().atMost(PATIENCE).until(() -> publishedKeys() == 3);
+        nodes.awaitCaughtUp();
         nodes.kill(2);
         Path data = folder.resolve("n2");
         new TemporaryFolder(data).delete();
@@ -67,13 +64,7 @@ final class BootstrapIT {
     }
 
     private int publishedKeys() throws Exception {
-        String keys = HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(URI.create("http://" + nodes.http(0) + "/.well-known/jwks.json"))
-                                .timeout(PATIENCE)
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString())
-                .body();
+        String keys = nodes.node(0).rest().text("/.well-known/jwks.json");
         return keys.split("\"kid\"", -1).length - 1;
     }
 }

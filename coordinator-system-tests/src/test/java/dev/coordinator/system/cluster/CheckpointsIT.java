@@ -15,20 +15,12 @@ import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.GetCheckpointsRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
-import io.grpc.StatusRuntimeException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +48,7 @@ final class CheckpointsIT {
     @Test
     void theNextPrimaryReceivesEveryConfirmedWrite() throws Exception {
         NodeCluster nodes = ClusterSpec.nodes(3)
+                .withSteadyLeader()
                 .withRaft("snapshot_interval: 10s")
                 .start(Files.createDirectory(folder.resolve("old")));
         clusters.add(nodes);
@@ -67,9 +60,7 @@ final class CheckpointsIT {
         write(nodes, follower, request("a").setRelease(true), epoch, "in-log");
         Map<String, String> all = Map.of("in-snapshot", "1", "too", "1", "in-log", "1");
 
-        for (int node = 0; node < 3; node++) {
-            nodes.kill(node);
-        }
+        nodes.killAll();
         nodes.startMissing();
         follower = (nodes.awaitLeader() + 1) % 3;
 
@@ -91,21 +82,20 @@ final class CheckpointsIT {
                 request("a")
                         .setCheckpointWrite(
                                 CheckpointWrite.newBuilder().setEpoch(epoch).putValues("late", "1")));
-        assertThat(metrics(nodes, follower))
-                .containsPattern("coordinator_checkpoint_writes_total.outcome=.not_holder.. [1-9]");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(metrics(nodes, measured))
+                        .containsPattern("coordinator_checkpoint_writes_total.outcome=.not_holder.. [1-9]"));
 
         Path backup = folder.resolve("state.backup");
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> Backups.save(nodes.channel(0), backup));
+        Backups.save(nodes.channel(0), backup);
         nodes.stop();
         NodeCluster restored = ClusterSpec.nodes(3)
                 .restoredFrom(backup, CommandRun.newClusterId(backup))
                 .start(Files.createDirectory(folder.resolve("new")));
         clusters.add(restored);
-        assertThat(retried(() -> CheckpointServiceGrpc.newBlockingStub(restored.channel(0))
-                                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                                .getCheckpoints(GetCheckpointsRequest.newBuilder()
-                                        .setPool(POOL)
-                                        .build()))
+        assertThat(CheckpointServiceGrpc.newBlockingStub(restored.channel(0))
+                        .getCheckpoints(
+                                GetCheckpointsRequest.newBuilder().setPool(POOL).build())
                         .getCheckpoints())
                 .isEqualTo(Checkpoints.newBuilder()
                         .putAllValues(all)
@@ -142,10 +132,7 @@ final class CheckpointsIT {
     }
 
     private static String metrics(NodeCluster nodes, int node) throws Exception {
-        URI page = URI.create("http://" + nodes.http(node) + "/metrics");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+        return nodes.node(node).rest().text("/metrics");
     }
 
     private static CheckInRequest.Builder request(String instance) {
@@ -153,15 +140,7 @@ final class CheckpointsIT {
     }
 
     private CheckInResponse checkIn(NodeCluster nodes, int node, CheckInRequest.Builder request) {
-        return retried(() -> LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                .checkIn(request.setSeq(++seq).build()));
-    }
-
-    private static <T> T retried(Callable<T> call) {
-        return await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .ignoreException(StatusRuntimeException.class)
-                .until(call, Objects::nonNull);
+        return LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
+                .checkIn(request.setSeq(++seq).build());
     }
 }

@@ -20,6 +20,7 @@ import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Role;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,7 +54,7 @@ final class ClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).start(folder);
+        nodes = ClusterSpec.nodes(3).withSteadyLeader().start(folder);
     }
 
     /** Each test has pools of its own. */
@@ -72,16 +74,21 @@ final class ClusterIT {
         AtomicInteger stepsDown = new AtomicInteger();
         try (Coordinator client = Coordinator.connect(nodes.endpoints())) {
             List<Membership> members = joinPools(client, stepsDown);
-            await().atMost(PATIENCE).until(() -> primaries(0).size() == POOLS);
+            await().atMost(PATIENCE)
+                    .until(() -> members.stream().filter(Membership::isPrimary).count() == POOLS);
             Map<String, String> before = primaries(0);
 
             int leader = nodes.awaitLeader();
+            int survivor = (leader + 1) % 3;
+            int known = nodes.node(survivor).output().length();
+
             nodes.kill(leader);
 
-            int survivor = (leader + 1) % 3;
-            await().atMost(PATIENCE).until(() -> answers(survivor));
-            assertThat(nodes.process(survivor).output()).contains("event=leader-connection-closed");
-            assertThat(primaries(survivor)).isEqualTo(before);
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(nodes.node(survivor).output().substring(known))
+                                    .contains("event=leader-connection-closed"));
+            assertThat(primaries(survivor)).hasSize(POOLS).isEqualTo(before);
             assertThat(stepsDown).hasValue(0);
             assertThat(members.stream().filter(Membership::isPrimary)).hasSize(POOLS);
         }
@@ -91,14 +98,8 @@ final class ClusterIT {
     void crashOfAllNodesLosesNoPrimaryAndNoEpoch() throws Exception {
         checkInEverywhere();
         Map<String, String> before = primaries(0);
-        for (int node = 0; node < 3; node++) {
-            nodes.kill(node);
-        }
-        for (int node = 0; node < 3; node++) {
-            nodes.startAgain(node);
-        }
-        nodes.awaitLeader();
-        await().atMost(PATIENCE).until(() -> answers(1));
+        nodes.killAll();
+        nodes.startMissing();
         assertThat(before).hasSize(POOLS);
         assertThat(primaries(1)).isEqualTo(before);
     }
@@ -106,16 +107,18 @@ final class ClusterIT {
     @Test
     void withoutAQuorumNothingIsGrantedAndTheErrorSaysSo() throws Exception {
         checkInEverywhere();
+        nodes.awaitCaughtUp();
+
         nodes.kill(0);
         nodes.kill(1);
 
-        assertThatThrownBy(() -> checkIn(2, "new-pool", "x", 1, 1))
+        assertThatThrownBy(() -> checkIn(nodes.rawChannel(2), "new-pool", "x", 1, 1))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode())
                                 .isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED));
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThatThrownBy(() -> checkIn(2, "new-pool", "x", 1, 2))
+                .untilAsserted(() -> assertThatThrownBy(() -> checkIn(nodes.rawChannel(2), "new-pool", "x", 1, 2))
                         .isInstanceOfSatisfying(
                                 StatusRuntimeException.class,
                                 failure -> assertThat(failure.getStatus().getCode())
@@ -126,31 +129,30 @@ final class ClusterIT {
     @Test
     void leaderThatIsStoppedNormallyTransfersLeadershipAndExitsWithSuccess() throws Exception {
         checkInEverywhere();
+        nodes.awaitCaughtUp();
         int leader = nodes.awaitLeader();
         int status = nodes.process(leader).stop();
         assertThat(status).isEqualTo(143);
         assertThat(nodes.process(leader).output()).contains("event=leadership-transferred", "event=stopped");
-        int survivor = (leader + 1) % 3;
-        await().atMost(PATIENCE).until(() -> answers(survivor));
-        assertThat(primaries(survivor)).hasSize(POOLS);
+        assertThat(primaries((leader + 1) % 3)).hasSize(POOLS);
     }
 
     @Test
     void deadPrimaryIsReplacedByAnInstanceAtAnotherNode() throws Exception {
         nodes.settings(pool, 500, 1_500);
         try (Coordinator survivor = Coordinator.connect(nodes.endpoints()[2])) {
-            CheckInResponse first = checkIn(0, pool, "doomed", 7, 1);
+            CheckInResponse first = checkIn(nodes.channel(0), pool, "doomed", 7, 1);
             assertThat(first.getRole()).isEqualTo(Role.ROLE_PRIMARY);
             Membership standby = survivor.join(Member.of(pool, "heir"));
-            await().atMost(PATIENCE).until(standby::isPrimary);
-            assertThat(standby.fencingToken().orElseThrow()).isGreaterThan(first.getEpoch());
+            OptionalLong epoch = await().atMost(PATIENCE).until(standby::fencingToken, OptionalLong::isPresent);
+            assertThat(epoch.orElseThrow()).isGreaterThan(first.getEpoch());
         }
     }
 
     private List<Membership> joinPools(Coordinator client, AtomicInteger stepsDown) {
         List<Membership> members = new ArrayList<>();
         for (int number = 0; number < POOLS; number++) {
-            nodes.settings(pool + number, 1_000, 12_000);
+            nodes.settings(pool + number, 1_000, 20_000);
             for (String instance : List.of("a", "b", "c")) {
                 members.add(client.join(Member.of(pool + number, instance), new PrimaryListener() {
                     @Override
@@ -168,12 +170,12 @@ final class ClusterIT {
 
     private void checkInEverywhere() {
         for (int number = 0; number < POOLS; number++) {
-            checkIn(number % 3, pool + number, "a", number + 1, 1);
+            checkIn(nodes.channel(number % 3), pool + number, "a", number + 1, 1);
         }
     }
 
-    private CheckInResponse checkIn(int node, String pool, String instance, long incarnation, long seq) {
-        return LeaseServiceGrpc.newBlockingStub(nodes.channel(node))
+    private CheckInResponse checkIn(Channel channel, String pool, String instance, long incarnation, long seq) {
+        return LeaseServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .checkIn(CheckInRequest.newBuilder()
                         .setPool(pool)
@@ -199,7 +201,6 @@ final class ClusterIT {
 
     private List<Pool> list(int node, Consistency consistency) {
         return PoolServiceGrpc.newBlockingStub(nodes.channel(node))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .listPools(ListPoolsRequest.newBuilder()
                         .setPageSize(1000)
                         .setConsistency(consistency)
@@ -208,14 +209,5 @@ final class ClusterIT {
                 .stream()
                 .filter(each -> each.getName().startsWith(pool))
                 .toList();
-    }
-
-    private boolean answers(int node) {
-        try {
-            primaries(node);
-            return true;
-        } catch (StatusRuntimeException notYet) {
-            return false;
-        }
     }
 }

@@ -1,13 +1,11 @@
 package dev.coordinator.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.dns.Dig;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +17,6 @@ final class DnsIT {
     @Test
     void nameFollowsThePrimary(@TempDir Path folder) throws Exception {
         try (TestNode node = ClusterSpec.embedded("dev-node").startOne(folder)) {
-            await().atMost(Duration.ofSeconds(30)).until(node.rest()::isReady);
             node.rest().send("POST", INSTANCE + "a:checkIn", "{\"address\": \"10.0.0.7:80\"}");
             assertThat(primary(node)).isEqualTo("10.0.0.7");
 

@@ -30,7 +30,7 @@ final class DrainIT {
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).start(folder);
+        nodes = ClusterSpec.nodes(3).withSteadyLeader().start(folder);
     }
 
     @AfterEach
@@ -53,10 +53,8 @@ final class DrainIT {
                 .findFirst()
                 .orElseThrow();
 
-        handOver(second);
-        assertThat(leaderOtherThan(second)).isEqualTo(third);
-        handOver(third);
-        assertThat(leaderOtherThan(third)).isEqualTo(second);
+        assertThat(handOver(second)).isEqualTo(third);
+        assertThat(handOver(third)).isEqualTo(second);
     }
 
     private boolean drain(int node) {
@@ -64,14 +62,21 @@ final class DrainIT {
         return true;
     }
 
-    /** Retries until it succeeds, because right after an election the leader may reject a transfer. */
-    private void handOver(int leader) {
-        await().atMost(PATIENCE)
+    /** Returns the next leader. Right after an election a transfer may be rejected, and one that has begun may fail. */
+    private int handOver(int from) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                .until(() -> {
-                    stub(leader).transferLeadership(TransferLeadershipRequest.getDefaultInstance());
-                    return true;
-                });
+                .until(
+                        () -> {
+                            int leader = nodes.awaitLeader();
+                            if (leader == from) {
+                                stub(from).transferLeadership(TransferLeadershipRequest.getDefaultInstance());
+                            }
+                            return leader;
+                        },
+                        leader -> leader != from);
     }
 
     private int leaderOtherThan(int before) {
@@ -79,7 +84,7 @@ final class DrainIT {
     }
 
     private ClusterOperationsServiceGrpc.ClusterOperationsServiceBlockingStub stub(int node) {
-        return ClusterOperationsServiceGrpc.newBlockingStub(nodes.channel(node))
+        return ClusterOperationsServiceGrpc.newBlockingStub(nodes.rawChannel(node))
                 .withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 }

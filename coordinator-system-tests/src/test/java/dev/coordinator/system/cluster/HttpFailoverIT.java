@@ -7,6 +7,7 @@ import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,18 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Long polls and watches over HTTP while the leader is killed. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class HttpFailoverIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     static Path folder;
@@ -42,7 +44,7 @@ final class HttpFailoverIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).start(folder);
+        nodes = ClusterSpec.nodes(3).withSteadyLeader().start(folder);
     }
 
     /** Each test has a pool of its own. */
@@ -70,6 +72,7 @@ final class HttpFailoverIT {
                 HttpResponse.BodyHandlers.ofString());
         // A long poll waits for a shared commit, and fails if the leader dies before that.
         await().atMost(PATIENCE).until(() -> instances(follower).contains("waits:1"));
+        checkIn(follower, "a", "{}"); // Its result reaches the follower after that of the long poll.
         try (BufferedReader events = watch(follower, "")) {
             until(events, "event: synced");
 
@@ -89,8 +92,9 @@ final class HttpFailoverIT {
         int leader = nodes.awaitLeader();
         int follower = another(leader);
         checkIn(follower, "a", "{}");
-        CompletableFuture<HttpResponse<String>> waiting =
-                client.sendAsync(post(leader, "b:checkIn?wait=60s", "{}"), HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<String>> waiting = client.sendAsync(
+                post(leader, "b:checkIn?wait=60s", "{\"address\": \"waits:1\"}"), HttpResponse.BodyHandlers.ofString());
+        await().atMost(PATIENCE).until(() -> instances(leader).contains("waits:1"));
         String last;
         try (BufferedReader events = watch(leader, "")) {
             last = id(until(events, "event: synced"));
@@ -107,52 +111,44 @@ final class HttpFailoverIT {
     }
 
     /** Releases the lease through any reachable node; a check-in with an unknown outcome may be repeated. */
-    private void release() {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            int up = IntStream.range(0, 3)
-                    .filter(node -> nodes.process(node).isAlive())
-                    .findFirst()
-                    .orElseThrow();
-            return client.send(post(up, "a:checkIn", "{\"release\": true}"), HttpResponse.BodyHandlers.ofString())
-                            .statusCode()
-                    == 200;
-        });
+    private void release() throws IOException, InterruptedException {
+        nodes.anyAlive().rest().send("POST", instancePath("a:checkIn"), "{\"release\": true}");
     }
 
-    private String checkIn(int node, String instance, String body) {
-        return await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(
-                        () -> client.send(
-                                post(node, instance + ":checkIn", body), HttpResponse.BodyHandlers.ofString()),
-                        response -> response.statusCode() == 200)
-                .body();
+    private String checkIn(int node, String instance, String body) throws IOException, InterruptedException {
+        return nodes.node(node)
+                .rest()
+                .send("POST", instancePath(instance + ":checkIn"), body)
+                .toString();
+    }
+
+    private String instancePath(String what) {
+        return "/v1/pools/" + pool + "/instances/" + what;
     }
 
     private String instances(int node) throws IOException, InterruptedException {
-        URI all = URI.create("http://" + nodes.http(node) + "/v1/pools/" + pool + "/instances");
-        return client.send(HttpRequest.newBuilder(all).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+        return nodes.node(node).rest().text("/v1/pools/" + pool + "/instances");
     }
 
     private HttpRequest post(int node, String what, String body) {
-        return HttpRequest.newBuilder(
-                        URI.create("http://" + nodes.http(node) + "/v1/pools/" + pool + "/instances/" + what))
+        return HttpRequest.newBuilder(URI.create(nodes.node(node).url() + instancePath(what)))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
     }
 
-    private BufferedReader watch(int node, String last) throws IOException, InterruptedException {
+    private BufferedReader watch(int node, String last) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create("http://" + nodes.http(node) + "/v1/pools:watch?pool=" + pool));
         if (!last.isEmpty()) {
             request.header("Last-Event-ID", last);
         }
-        return new BufferedReader(new InputStreamReader(
-                client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream())
-                        .body(),
-                StandardCharsets.UTF_8));
+        InputStream events = await().atMost(PATIENCE)
+                .until(
+                        () -> client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream()),
+                        response -> response.statusCode() == 200)
+                .body();
+        return new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
     }
 
     /** Lines up to the one that contains the text; fails if the stream ends first. */

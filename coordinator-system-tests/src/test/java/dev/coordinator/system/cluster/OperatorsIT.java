@@ -59,7 +59,7 @@ final class OperatorsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).start(folder);
+        nodes = ClusterSpec.nodes(3).withSteadyLeader().start(folder);
     }
 
     /** Each test has a pool of its own. */
@@ -76,7 +76,7 @@ final class OperatorsIT {
 
     @Test
     void switchoverStopsTheOldPrimaryFirstAndMeasuresTheGap() throws Exception {
-        nodes.settings(pool, 1_000, 12_000);
+        nodes.settings(pool, 8_000, 30_000); // A successor that is half an interval late is passed over.
         try (Coordinator client = Coordinator.connect(nodes.endpoints())) {
             Membership old = client.join(Member.of(pool, "old"), recordingListener());
             assertThat(next()).startsWith("primary ");
@@ -114,15 +114,15 @@ final class OperatorsIT {
             operations().pause(PauseRequest.newBuilder().setPool(pool).build());
             Membership standby = client.join(Member.of(pool, "standby"));
 
-            await().atMost(PATIENCE)
-                    .until(() -> pool().getState() == PoolState.POOL_STATE_VACANT && pool().getLive() == 1);
-
-            ExplainResponse why = PoolServiceGrpc.newBlockingStub(nodes.channel(follower))
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
-                    .explain(ExplainRequest.newBuilder().setPool(pool).build());
-            assertThat(why.getObstacle()).isEqualTo(Obstacle.OBSTACLE_PAUSED);
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(pool().getState()).isEqualTo(PoolState.POOL_STATE_VACANT);
+                assertThat(pool().getLive()).isEqualTo(1);
+                ExplainResponse why = PoolServiceGrpc.newBlockingStub(nodes.channel(follower))
+                        .explain(ExplainRequest.newBuilder().setPool(pool).build());
+                assertThat(why.getObstacle()).isEqualTo(Obstacle.OBSTACLE_PAUSED);
+                assertThat(standby.status().paused()).isTrue();
+            });
             assertThat(standby.isPrimary()).isFalse();
-            assertThat(standby.status().paused()).isTrue();
 
             operations().resume(ResumeRequest.newBuilder().setPool(pool).build());
 
@@ -132,7 +132,7 @@ final class OperatorsIT {
 
     @Test
     void deletedPoolIsGrantedAgainOnlyAfterItsLastLeaseHasEnded() throws Exception {
-        nodes.settings(pool, 1_000, 6_000);
+        nodes.settings(pool, 1_000, 10_000);
         try (Coordinator client = Coordinator.connect(nodes.endpoints())) {
             client.join(Member.of(pool, "a"), recordingListener());
             String first = next();
@@ -180,7 +180,6 @@ final class OperatorsIT {
 
     private void checkIn(String instance, long incarnation) {
         LeaseServiceGrpc.newBlockingStub(nodes.channel(follower))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .checkIn(CheckInRequest.newBuilder()
                         .setPool(pool)
                         .setInstanceId(instance)
@@ -190,13 +189,11 @@ final class OperatorsIT {
     }
 
     private PoolOperationsServiceGrpc.PoolOperationsServiceBlockingStub operations() {
-        return PoolOperationsServiceGrpc.newBlockingStub(nodes.channel(follower))
-                .withDeadlineAfter(10, TimeUnit.SECONDS);
+        return PoolOperationsServiceGrpc.newBlockingStub(nodes.channel(follower));
     }
 
     private Pool pool() {
         return PoolServiceGrpc.newBlockingStub(nodes.channel(follower))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .getPool(GetPoolRequest.newBuilder().setPool(pool).build())
                 .getPool();
     }
@@ -208,7 +205,6 @@ final class OperatorsIT {
 
     private List<Change> history() {
         return PoolServiceGrpc.newBlockingStub(nodes.channel(follower))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .getHistory(GetHistoryRequest.newBuilder().setPool(pool).build())
                 .getChangesList();
     }

@@ -8,6 +8,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.harness.RetryingCalls;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.v1.CheckInRequest;
@@ -28,8 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,8 +46,8 @@ final class ReconfigureIT {
     @TempDir
     Path folder;
 
-    /** Two consecutive ones for each node: first the old ones, then the new ones. */
-    private final List<Integer> ports = FreePorts.draw(12);
+    /** Each node has two ports in a row: first the old ones, then the new ones. */
+    private final int firstPort = FreePorts.drawConsecutive(12);
 
     private final List<ServerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -200,7 +199,7 @@ final class ReconfigureIT {
     }
 
     private String api(int node, int addresses) {
-        return "127.0.0.1:" + ports.get(addresses + 2 * node);
+        return "127.0.0.1:" + (firstPort + addresses + 2 * node);
     }
 
     private void start(int addresses) throws IOException {
@@ -229,8 +228,7 @@ final class ReconfigureIT {
     }
 
     private ClusterServiceGrpc.ClusterServiceBlockingStub cluster(int node) {
-        channels.get(node).resetConnectBackoff();
-        return ClusterServiceGrpc.newBlockingStub(channels.get(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return ClusterServiceGrpc.newBlockingStub(RetryingCalls.on(channels.get(node)));
     }
 
     private StatusResponse status(int node) {
@@ -244,15 +242,7 @@ final class ReconfigureIT {
                 .setIncarnation(1)
                 .setSeq(seq)
                 .build();
-        return await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(
-                        () -> {
-                            channels.get(0).resetConnectBackoff();
-                            return LeaseServiceGrpc.newBlockingStub(channels.get(0))
-                                    .withDeadlineAfter(10, TimeUnit.SECONDS)
-                                    .checkIn(request);
-                        },
-                        Objects::nonNull);
+        return LeaseServiceGrpc.newBlockingStub(RetryingCalls.on(channels.get(0)))
+                .checkIn(request);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Comparison of a restored cluster with its backup, instance by instance, on real processes. */
 final class RestoreIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir
     Path folder;
@@ -51,7 +51,7 @@ final class RestoreIT {
         Path file = folder.resolve("state.backup");
         saveUnderLoad(old, file);
         Backup backup = BackupFile.read(file).backup();
-        holdsSomethingOfEveryKind(backup.snapshot());
+
         long index = backup.metadata().logIndex();
         stopAt(old, index);
         assertThat(replayed("old", index)).allSatisfy(snapshot -> same(backup.snapshot(), snapshot));
@@ -77,7 +77,10 @@ final class RestoreIT {
         MixedLoad load = new MixedLoad(cluster.rawChannel(1));
         try {
             await().atMost(PATIENCE).until(() -> load.answered() > 1_000);
-            Backups.save(cluster.channel(0), file);
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                Backups.save(cluster.channel(0), file);
+                holdsSomethingOfEveryKind(BackupFile.read(file).backup().snapshot());
+            });
             long then = load.answered();
             await().atMost(PATIENCE).until(() -> load.answered() > then + 100);
         } finally {
@@ -108,9 +111,9 @@ final class RestoreIT {
     }
 
     private List<StateSnapshot> running(NodeCluster cluster, long index) throws Exception {
+        cluster.awaitApplied(index + 1);
         List<StateSnapshot> snapshots = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
-            awaitApplied(cluster, node, index + 1);
             Path file = folder.resolve("running-" + node + ".backup");
             Backups.saveStale(cluster.channel(node), file);
             Backup backup = BackupFile.read(file).backup();
@@ -121,19 +124,8 @@ final class RestoreIT {
     }
 
     private static void stopAt(NodeCluster cluster, long index) throws InterruptedException {
-        for (int node = 0; node < 3; node++) {
-            awaitApplied(cluster, node, index);
-        }
-        for (int node = 0; node < 3; node++) {
-            cluster.kill(node);
-        }
-    }
-
-    private static void awaitApplied(NodeCluster cluster, int node, long index) {
-        await().atMost(PATIENCE)
-                .until(() -> cluster.status(node)
-                        .filter(status -> status.getAppliedIndex() >= index)
-                        .isPresent());
+        cluster.awaitApplied(index);
+        cluster.killAll();
     }
 
     private List<StateSnapshot> replayed(String cluster, long index) throws Exception {

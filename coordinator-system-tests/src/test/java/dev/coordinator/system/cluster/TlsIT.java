@@ -11,7 +11,6 @@ import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.v1.ListenerCertificate;
-import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,8 +83,7 @@ final class TlsIT {
 
     /** When the older of a node's two certificates was loaded; it has one for each listener. */
     private long loaded(int node) {
-        List<ListenerCertificate> certificates =
-                nodes.status(node).map(StatusResponse::getCertificatesList).orElse(List.of());
+        List<ListenerCertificate> certificates = nodes.node(node).awaitStatus().getCertificatesList();
         assertThat(certificates).extracting(ListenerCertificate::getListener).containsExactly("api", "raft");
         return certificates.stream()
                 .mapToLong(ListenerCertificate::getLoadedMs)

@@ -8,12 +8,9 @@ import com.google.gson.JsonParser;
 import dev.coordinator.server.webhook.Receiver;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.system.harness.NodeHttp;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +25,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +42,7 @@ final class WebhooksIT {
     private static final int POOLS = 4;
 
     private static final AtomicBoolean WORKS = new AtomicBoolean();
+    private static final AtomicInteger PROBES = new AtomicInteger();
     private static final CompletableFuture<Void> NEVER = new CompletableFuture<>();
 
     @TempDir
@@ -54,7 +52,6 @@ final class WebhooksIT {
     private static Receiver silent;
     private static NodeCluster nodes;
 
-    private final HttpClient client = HttpClient.newHttpClient();
     private String pool = "";
 
     /** One webhook delivers all events; the other one's receiver never responds, and gets those of a single test. */
@@ -64,6 +61,7 @@ final class WebhooksIT {
         silent = Receiver.answering(exchange -> NEVER.join());
         Path secret = Files.writeString(folder.resolve("secret"), SECRET);
         nodes = ClusterSpec.nodes(3)
+                .withSteadyLeader()
                 .with("""
                 webhooks:
                   - {name: ledger, url: "%s", secret_files: [%3$s], pools: "p-*"}
@@ -80,7 +78,7 @@ final class WebhooksIT {
         WORKS.set(true);
         int before = ledger.requests().size();
         await().atMost(PATIENCE).until(() -> {
-            checkIn("p-probe-" + System.nanoTime() % 1_000, "a");
+            checkIn("p-probe-" + PROBES.incrementAndGet(), "a");
             return ledger.requests().size() > before;
         });
     }
@@ -103,6 +101,8 @@ final class WebhooksIT {
         nodes.kill(leader);
         nodes.awaitLeader();
         grantInTurn(3);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(lines()).contains("event=webhook-failing webhook=ledger"));
         WORKS.set(true);
 
         awaitAllDelivered();
@@ -110,20 +110,15 @@ final class WebhooksIT {
             assertThat(event.get("webhook").getAsString()).isEqualTo("ledger");
             assertThat(event.get("type").getAsString()).startsWith("pool.");
         });
-        assertThat(lines()).contains("event=webhook-failing webhook=ledger").doesNotContain("s3cret", "whsec_");
+        assertThat(lines()).doesNotContain("s3cret", "whsec_");
     }
 
     @Test
     void undeliveredEventsAreSentAfterAllNodesWereKilled() throws Exception {
         WORKS.set(false);
         grantInTurn(2);
-        for (int i = 0; i < 3; i++) {
-            nodes.kill(i);
-        }
-        for (int i = 0; i < 3; i++) {
-            nodes.startAgain(i);
-        }
-        nodes.awaitLeader();
+        nodes.killAll();
+        nodes.startMissing();
         WORKS.set(true);
 
         awaitAllDelivered();
@@ -134,12 +129,14 @@ final class WebhooksIT {
         grantInTurn(5);
 
         awaitAllDelivered();
-        assertThat(silent.requests()).isNotEmpty().hasSizeLessThanOrEqualTo(8);
-        String page = get(nodes.awaitLeader(), "/metrics").body();
-        assertThat(page)
-                .contains("coordinator_webhook_deliveries_total{outcome=\"delivered\",webhook=\"silent\"} 0.0")
-                .contains("coordinator_webhook_failing{webhook=\"ledger\"} 0.0")
-                .doesNotContain("s3cret");
+        await().atMost(PATIENCE).until(() -> !silent.requests().isEmpty());
+        assertThat(silent.requests()).hasSizeLessThanOrEqualTo(8);
+        NodeHttp leader = nodes.node(nodes.awaitLeader()).rest();
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(leader.text("/metrics"))
+                        .contains("coordinator_webhook_deliveries_total{outcome=\"delivered\",webhook=\"silent\"} 0.0")
+                        .contains("coordinator_webhook_failing{webhook=\"ledger\"} 0.0")
+                        .doesNotContain("s3cret"));
     }
 
     /** The code examples of docs/guide/webhooks.md, run unchanged on a request of a real node. */
@@ -189,7 +186,7 @@ final class WebhooksIT {
     }
 
     /** In each pool, two instances pass the lease to each other. */
-    private void grantInTurn(int times) {
+    private void grantInTurn(int times) throws Exception {
         for (int i = 0; i < times; i++) {
             for (int number = 0; number < POOLS; number++) {
                 checkIn(pool + number, "a");
@@ -236,11 +233,8 @@ final class WebhooksIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Set<Long> grants(String pool) {
-        String history = await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> get(up(), "/v1/pools/" + pool + "/history"), answer -> answer.statusCode() == 200)
-                .body();
+    private Set<Long> grants(String pool) throws Exception {
+        String history = nodes.anyAlive().rest().text("/v1/pools/" + pool + "/history");
         TreeSet<Long> epochs = new TreeSet<>();
         JsonParser.parseString(history)
                 .getAsJsonObject()
@@ -253,40 +247,16 @@ final class WebhooksIT {
         return epochs;
     }
 
-    private void checkIn(String pool, String instance) {
+    private void checkIn(String pool, String instance) throws Exception {
         post(pool, instance, "{}");
     }
 
-    private void release(String pool, String instance) {
+    private void release(String pool, String instance) throws Exception {
         post(pool, instance, "{\"release\": true}");
     }
 
-    private void post(String pool, String instance, String body) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            URI uri = URI.create(
-                    "http://" + nodes.http(up()) + "/v1/pools/" + pool + "/instances/" + instance + ":checkIn");
-            HttpRequest request = HttpRequest.newBuilder(uri)
-                    .header("Content-Type", "application/json")
-                    .timeout(Duration.ofSeconds(5))
-                    .POST(HttpRequest.BodyPublishers.ofString(body))
-                    .build();
-            return client.send(request, HttpResponse.BodyHandlers.ofString()).statusCode() == 200;
-        });
-    }
-
-    private HttpResponse<String> get(int node, String path) throws Exception {
-        return client.send(
-                HttpRequest.newBuilder(URI.create("http://" + nodes.http(node) + path))
-                        .timeout(Duration.ofSeconds(5))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static int up() {
-        return IntStream.range(0, 3)
-                .filter(node -> nodes.process(node).isAlive())
-                .findFirst()
-                .orElseThrow();
+    private void post(String pool, String instance, String body) throws Exception {
+        nodes.anyAlive().rest().send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body);
     }
 
     private String lines() throws IOException {

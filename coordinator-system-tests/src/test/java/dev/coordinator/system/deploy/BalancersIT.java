@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.config.ConfigurationLoader;
-import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.node.CoordinatorNode;
-import dev.coordinator.server.node.ProcessFailStop;
-import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.system.cluster.NameServer;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
@@ -46,8 +42,7 @@ final class BalancersIT {
     private final List<HttpServer> instances = new ArrayList<>();
     private final List<Process> balancers = new ArrayList<>();
     private final NameServer names;
-    private CoordinatorNode node;
-    private int http;
+    private TestNode node;
 
     BalancersIT() throws IOException {
         names = new NameServer();
@@ -55,18 +50,10 @@ final class BalancersIT {
 
     @BeforeEach
     void start() throws Exception {
-        List<Integer> ports = FreePorts.draw(3);
-        http = ports.get(1);
-        NodeConfiguration configuration =
-                ConfigurationLoader.development(folder.resolve("data"), ports.get(0), http, ports.get(2), "balancers");
-        DataDirectory.bootstrap(
-                configuration.node().dataDir(),
-                "balancers",
-                new NodeId(configuration.node().id()));
-        node = CoordinatorNode.start(configuration, new ProcessFailStop());
+        node = ClusterSpec.embedded("balancers").startOne(folder);
         instances.add(instance("a"));
         instances.add(instance("b"));
-        await().atMost(PATIENCE).until(() -> get(http, "/readyz").statusCode() == 200);
+
         checkIn("a", "{\"address\": \"%s\"}");
         checkIn("b", "{\"address\": \"%s\"}");
     }
@@ -161,15 +148,10 @@ final class BalancersIT {
     }
 
     private String checkIn(String name, String body) throws IOException, InterruptedException {
-        HttpResponse<String> response = client.send(
-                HttpRequest.newBuilder(URI.create(
-                                "http://127.0.0.1:" + http + "/v1/pools/demo/instances/" + name + ":checkIn"))
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(body.formatted("127.0.0.1:" + portOf(name))))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return response.body();
+        String path = "/v1/pools/demo/instances/" + name + ":checkIn";
+        return node.rest()
+                .send("POST", path, body.formatted("127.0.0.1:" + portOf(name)))
+                .toString();
     }
 
     private int portOf(String name) {
@@ -196,7 +178,7 @@ final class BalancersIT {
         int port = FreePorts.draw();
         String text = Files.readString(EXAMPLES.resolve(example))
                 .replace("127.0.0.1:8080", "127.0.0.1:" + port)
-                .replace("7402", Integer.toString(http))
+                .replace("7402", Integer.toString(node.addresses().httpPort()))
                 .replace("resolver 127.0.0.53", "resolver 127.0.0.1:" + names.port())
                 .replace("parse-resolv-conf", "nameserver test 127.0.0.1:" + names.port())
                 .replace("server a 127.0.0.1:", "server a a.test:")

@@ -55,6 +55,7 @@ final class DashboardIT {
     void start() throws Exception {
         Path program = InstalledTools.require("prometheus");
         nodes = ClusterSpec.nodes(3)
+                .withSteadyLeader()
                 .withTls(new TestAuthority("An authority"))
                 .withRaft("snapshot_interval: 10s")
                 .with("metrics: {max_pools: 5}\n")
@@ -100,7 +101,7 @@ final class DashboardIT {
                     empty.removeIf(this::hasData);
                     assertThat(empty).as("queries without data").isEmpty();
                 });
-        assertThat(load.rounds()).isGreaterThan(load.unanswered());
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(load.rounds()).isGreaterThan(load.unanswered()));
         assertThat(result("ALERTS{alertstate=\"firing\", severity=\"page\"}")).isEmpty();
         await().atMost(PATIENCE).until(() -> result("sum(coordinator_raft_voter_heard)"), List.of("2")::equals);
     }

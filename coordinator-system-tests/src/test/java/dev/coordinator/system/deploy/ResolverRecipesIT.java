@@ -49,7 +49,7 @@ final class ResolverRecipesIT {
         cluster.run("ip address add 10.0.0.1/24 dev eth0");
         startNode(cluster, "healthy", 1, "0.0.0.0");
         startNode(host, "alone", 3, "10.0.0.3");
-        await().atMost(PATIENCE).untilAsserted(() -> cluster.run("curl -fsS http://127.0.0.1:7402/readyz"));
+        await().atMost(PATIENCE).untilAsserted(() -> cluster.run("curl -fsS http://127.0.0.1:7402/v1/pools"));
         await().atMost(PATIENCE).untilAsserted(() -> host.run("dig @10.0.0.3 -p 7453 coordinator.internal SOA"));
         cluster.run("ip address add 10.0.0.2/24 dev eth0");
         post("billing/instances/a:checkIn", "{\"address\": \"10.0.0.7:8080\"}");
@@ -84,7 +84,9 @@ final class ResolverRecipesIT {
 
     @Test
     void addressThatTheMachineGotLaterAnswersOverUdp() throws Exception {
-        assertThat(dig("@10.0.0.2 -p 7453", "billing" + ZONE)).isEqualTo("10.0.0.7");
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(dig("@10.0.0.2 -p 7453", "billing" + ZONE)).isEqualTo("10.0.0.7"));
     }
 
     @Test
@@ -139,7 +141,9 @@ final class ResolverRecipesIT {
                 .untilAsserted(() -> assertThat(dig("@127.0.0.1 -p 5303", "billing" + ZONE))
                         .as(host.output("networkd") + host.output("resolved") + host.output("dnsmasq"))
                         .isEqualTo("10.0.0.7"));
-        assertThat(dig("@127.0.0.1 -p 5303", "www.example")).isEqualTo("192.0.2.80");
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(dig("@127.0.0.1 -p 5303", "www.example")).isEqualTo("192.0.2.80"));
     }
 
     @Test

@@ -48,8 +48,16 @@ public final class ClusterCli {
     }
 
     private static Result result(CliRunner runner, String... arguments) {
-        CliRunner.Result result = runner.run(arguments);
+        CliRunner.Result result = runner.run(patient(arguments));
         return new Result(result.status(), result.out(), result.err());
+    }
+
+    /** With the default of 5 s, a change fails if the first of three nodes pauses for 2 s. */
+    private static String[] patient(String... arguments) {
+        return List.of(arguments).contains("--timeout")
+                ? arguments
+                : Stream.concat(Stream.of("--timeout", "30s"), Stream.of(arguments))
+                        .toArray(String[]::new);
     }
 
     /** Runs a command that must succeed, and returns its output. */

@@ -32,10 +32,11 @@ public final class ClusterFixture implements AutoCloseable {
         [[ ${1:-} == stubborn ]] && trap '' TERM || trap 'exit 3' TERM
         [[ ${2:-} == closed ]] && exec 9<&-
         trap 'echo "$COORDINATOR_INSTANCE got USR1" >>"$0.signals"' USR1
+        exec 8<> <(:) # Never has input. Waiting for it is cheaper than a process of sleep.
         while :; do
           read -r now _ </proc/uptime
           echo "$now $COORDINATOR_POOL $COORDINATOR_INSTANCE $COORDINATOR_EPOCH $COORDINATOR_REASON $$" >>"$0.out"
-          sleep 0.02
+          read -r -t 0.02 -u 8
         done
         """;
 
@@ -56,10 +57,16 @@ public final class ClusterFixture implements AutoCloseable {
         this.nodes = spec.start(folder);
     }
 
+    /** Three nodes {@linkplain ClusterSpec#withSteadyLeader with a steady leader}. */
+    public static ClusterFixture withSteadyLeader(Path folder) throws IOException, InterruptedException {
+        return new ClusterFixture(folder, ClusterSpec.nodes(3).withoutHttp().withSteadyLeader());
+    }
+
     /** Starts another cluster from a backup, in a folder of this name. */
     public NodeCluster restore(String name, String clusterId, Path backup) throws IOException, InterruptedException {
         return ClusterSpec.nodes(3)
                 .withoutHttp()
+                .withSteadyLeader()
                 .restoredFrom(backup, clusterId)
                 .start(Files.createDirectory(file(name)));
     }
@@ -89,10 +96,16 @@ public final class ClusterFixture implements AutoCloseable {
         return folder.resolve("program.out");
     }
 
-    /** Creates a pool with a short lease, once a node responds. */
+    /** Creates a pool whose instances check in every second. */
     public void pool(String pool, String leaseTtl) {
+        pool(pool, "1s", leaseTtl);
+    }
+
+    /** Creates a pool, and waits until all nodes know it: {@code coordctl run} reads its settings from any of them. */
+    public void pool(String pool, String interval, String leaseTtl) {
         await().atMost(PATIENCE)
-                .until(() -> run("pool", "set", pool, "--check-in-interval", "1s", "--lease-ttl", leaseTtl) == 0);
+                .until(() -> run("pool", "set", pool, "--check-in-interval", interval, "--lease-ttl", leaseTtl) == 0);
+        nodes.awaitCaughtUp();
     }
 
     /** Runs a command in this process, and returns its exit status. */
@@ -184,7 +197,6 @@ public final class ClusterFixture implements AutoCloseable {
     public ProgramRun awaitProgram(String pool, int known) {
         return await("program " + known + " of " + pool)
                 .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
                 .until(() -> programs(pool), programs -> programs.size() > known)
                 .get(known);
     }
@@ -193,7 +205,6 @@ public final class ClusterFixture implements AutoCloseable {
     public ProgramRun awaitProgramOf(String instance, String pool, ProgramRun other) {
         return await("a program of " + instance + " after " + other)
                 .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
                 .until(
                         () -> programs(pool).stream()
                                 .filter(program ->
@@ -204,10 +215,7 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     public void awaitEnd(ProgramRun program) {
-        await("the end of " + program)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> !program.isAlive());
+        await("the end of " + program).atMost(PATIENCE).until(() -> !program.isAlive());
     }
 
     public static void signal(String name, long process) throws IOException, InterruptedException {

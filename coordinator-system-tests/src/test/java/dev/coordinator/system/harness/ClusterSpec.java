@@ -163,12 +163,14 @@ public final class ClusterSpec {
         }
     }
 
-    /** Like {@link #start}, for a cluster of one node. */
+    /** Like {@link #start}, for a cluster of one node. Also waits until that serves requests. */
     public TestNode startOne(Path folder) throws IOException, InterruptedException {
         if (hosts.size() != 1) {
             throw new IllegalStateException("the cluster has " + hosts.size() + " nodes");
         }
-        return start(folder).node(0);
+        TestNode node = start(folder).node(0);
+        node.awaitLogIndex();
+        return node;
     }
 
     /** Like {@link #start}, but doesn't wait for a leader or send any request. */

@@ -1,5 +1,6 @@
 package dev.coordinator.system.harness;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -60,6 +61,7 @@ public final class FailoverLoad {
                 checksIn(pool, "b", true);
             } catch (StatusRuntimeException noLeader) {
                 unanswered.incrementAndGet();
+                Uninterruptibles.sleepUninterruptibly(RetryingCalls.PAUSE);
             }
         }
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 public final class GoProgram {
 
     /** Shared with the tests of coordinator-client, because the first compilation of Go's libraries is slow. */
-    private static final Path GO_CACHE =
+    public static final Path CACHE =
             Path.of("..", "coordinator-client", "target", "go-cache").toAbsolutePath();
 
     private GoProgram() {}
@@ -29,7 +29,7 @@ public final class GoProgram {
                 .directory(source.resolveSibling("").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().put("GOCACHE", GO_CACHE.toString());
+        builder.environment().put("GOCACHE", CACHE.toString());
         builder.environment().put("GOPROXY", "off");
         Process process = builder.start();
         if (!process.waitFor(3, TimeUnit.MINUTES) || process.exitValue() != 0) {

@@ -1,5 +1,6 @@
 package dev.coordinator.system.harness;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
@@ -24,6 +25,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,6 +38,7 @@ public final class MixedLoad {
 
     private static final int POOLS = 12;
     private static final String REQUESTER = "alice@laptop";
+    private static final Set<Status.Code> TEMPORARY = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
     private final ManagedChannel channel;
     private final AtomicLong answered = new AtomicLong();
@@ -65,11 +68,27 @@ public final class MixedLoad {
     private void run() {
         try {
             for (long turn = 1; !ended; turn++) {
-                acts(turn);
-                answered.incrementAndGet();
+                boolean isAnswered = tries(turn);
+                while (!isAnswered && turn < POOLS && !ended) { // Later turns need the settings.
+                    isAnswered = tries(turn);
+                }
             }
         } catch (RuntimeException | Error e) {
             failure.set(e);
+        }
+    }
+
+    private boolean tries(long turn) {
+        try {
+            acts(turn);
+            answered.incrementAndGet();
+            return true;
+        } catch (StatusRuntimeException failed) {
+            if (!TEMPORARY.contains(failed.getStatus().getCode())) {
+                throw failed;
+            }
+            Uninterruptibles.sleepUninterruptibly(RetryingCalls.PAUSE);
+            return false;
         }
     }
 

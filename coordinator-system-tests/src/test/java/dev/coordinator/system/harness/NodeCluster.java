@@ -177,14 +177,10 @@ public final class NodeCluster {
 
     /**
      * Waits until each running node has applied all writes that were answered so far. Stale reads, metrics and the
-     * files of a node show a write only then.
+     * files of a node show a write only then. Needs a quorum.
      */
     public void awaitCaughtUp() {
-        awaitApplied(alive().stream()
-                .map(node -> node(node).awaitStatus())
-                .mapToLong(status -> Math.max(status.getCommittedIndex(), status.getAppliedIndex()))
-                .max()
-                .orElseThrow());
+        awaitApplied(anyAlive().awaitLogIndex());
     }
 
     /** Waits until each running node has applied this log entry. */

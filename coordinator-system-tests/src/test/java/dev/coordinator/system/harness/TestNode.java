@@ -3,6 +3,8 @@ package dev.coordinator.system.harness;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.ListPoolsRequest;
+import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import io.grpc.Channel;
@@ -180,6 +182,13 @@ public final class TestNode implements AutoCloseable {
             rawChannel().resetConnectBackoff(); // It may have started again.
             return Optional.empty();
         }
+    }
+
+    /** Waits until it serves a linearizable read, and returns the last log entry that this reflects. */
+    long awaitLogIndex() {
+        return PoolServiceGrpc.newBlockingStub(channel())
+                .listPools(ListPoolsRequest.newBuilder().setPageSize(1).build())
+                .getLogIndex();
     }
 
     /** Waits until it responds. */

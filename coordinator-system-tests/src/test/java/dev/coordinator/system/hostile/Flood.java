@@ -11,6 +11,8 @@ import io.grpc.stub.ClientResponseObserver;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -23,12 +25,12 @@ final class Flood implements AutoCloseable {
     private static final int SESSIONS = 8;
     private static final int POOLS = 100;
     private static final int INSTANCES = 10;
+    private static final int REOPEN_MILLIS = 200;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
 
-    /** Number of answered check-ins, through all nodes. */
     Flood(List<String> nodes) {
         for (String node : nodes) {
             ManagedChannel channel = NettyChannelBuilder.forTarget(node)
@@ -43,11 +45,18 @@ final class Flood implements AutoCloseable {
                     .build();
             channels.add(channel);
             for (int session = 0; session < SESSIONS; session++) {
-                LeaseServiceGrpc.newStub(channel).session(new FloodingObserver());
+                openSession(channel);
             }
         }
     }
 
+    private void openSession(ManagedChannel channel) {
+        if (!channel.isShutdown()) {
+            LeaseServiceGrpc.newStub(channel).session(new FloodingObserver(channel));
+        }
+    }
+
+    /** Number of answered check-ins, through all nodes. */
     long answered() {
         return answered.get();
     }
@@ -65,7 +74,12 @@ final class Flood implements AutoCloseable {
     /** Sends whenever the connection accepts more. */
     private final class FloodingObserver implements ClientResponseObserver<SessionRequest, SessionResponse> {
 
+        private final ManagedChannel channel;
         private long id;
+
+        FloodingObserver(ManagedChannel channel) {
+            this.channel = channel;
+        }
 
         @Override
         public void beforeStart(ClientCallStreamObserver<SessionRequest> up) {
@@ -92,8 +106,12 @@ final class Flood implements AutoCloseable {
             (answer.hasError() ? refused : answered).incrementAndGet();
         }
 
+        /** A node that is stalled ends its sessions. */
         @Override
-        public void onError(Throwable ended) {}
+        public void onError(Throwable ended) {
+            CompletableFuture.delayedExecutor(REOPEN_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> openSession(channel));
+        }
 
         @Override
         public void onCompleted() {}

@@ -58,8 +58,14 @@ final class HostileIT {
 
             assertThat(member.isPrimary()).isTrue();
             assertThat(lost).hasValue(0);
-            assertThat(node.rest().metric("coordinator_limit_reached_total{limit=\"held_bytes\"}"))
-                    .isPositive();
+            // A client gives up on a node that pauses, perhaps before the limit is reached.
+            await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
+                boolean isReached = node.rest().metric("coordinator_limit_reached_total{limit=\"held_bytes\"}") > 0;
+                if (!isReached) {
+                    new UnfinishedMessages().commit(TargetNode.of(node));
+                }
+                return isReached;
+            });
             assertThat(node.output()).doesNotContain("OutOfMemoryError");
         }
     }

@@ -96,24 +96,33 @@ final class NoisyTenantIT {
 
     /**
      * Kills the primary of a pool, and returns the standby that waits for its lease to end. Under overload, new
-     * instances may have to retry.
+     * instances may have to retry, so the primary lives until the standby is registered.
      */
     private Membership standbyOfKilledPrimary(Coordinator client) {
-        retryingOverload()
-                .untilAsserted(() -> LeaseServiceGrpc.newBlockingStub(nextNode())
-                        .withDeadlineAfter(20, TimeUnit.SECONDS)
-                        .checkIn(CheckInRequest.newBuilder()
-                                .setPool("orders")
-                                .setInstanceId("dies")
-                                .build()));
-        return client.join(Member.of("orders", "successor"), new Loss());
+        retryingOverload().untilAsserted(this::renewDoomedPrimary);
+        Membership standby = client.join(Member.of("orders", "successor"), new Loss());
+        retryingOverload().pollInterval(Duration.ofSeconds(1)).until(() -> {
+            renewDoomedPrimary();
+            return standby.isRegistered();
+        });
+        return standby;
+    }
+
+    private void renewDoomedPrimary() {
+        LeaseServiceGrpc.newBlockingStub(nextNode())
+                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .checkIn(CheckInRequest.newBuilder()
+                        .setPool("orders")
+                        .setInstanceId("dies")
+                        .build());
     }
 
     /** A flooded node rejects calls when its queue is full, and when it has fallen behind the others. */
     private static ConditionFactory retryingOverload() {
         return await().atMost(PATIENCE)
-                .ignoreExceptionsMatching(refused -> Set.of(Code.RESOURCE_EXHAUSTED, Code.UNAVAILABLE)
-                        .contains(Status.fromThrowable(refused).getCode()));
+                .ignoreExceptionsMatching(
+                        refused -> Set.of(Code.RESOURCE_EXHAUSTED, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED)
+                                .contains(Status.fromThrowable(refused).getCode()));
     }
 
     private ManagedChannel nextNode() {
