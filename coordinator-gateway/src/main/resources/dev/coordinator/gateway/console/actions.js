@@ -7,16 +7,18 @@
 
 import { announce } from './announce.js';
 import { encodeName, get, post } from './api.js';
+import { delay } from './backoff.js';
 import { field, open } from './dialog.js';
-import { fill, h } from './dom.js';
+import { fill, h, patch } from './dom.js';
 import { parse } from './durations.js';
 import { kindOf } from './format.js';
 import { ineligibleReason } from './instance-text.js';
 import { RESULTS } from './operation-text.js';
 import { actionButton, command, commandLine, icon } from './parts.js';
-import { RequestForm, messageOf, operationFailed } from './request-form.js';
+import { RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
 
 const MAX_MS = 365 * 86_400_000;
+const PREVIEW_AGAIN_MS = 2_000;
 
 /** `moves`: it chooses a new primary. `until`: it may have a duration, and names what ends it otherwise. */
 const VERBS = {
@@ -84,6 +86,7 @@ export class Actions {
     const instance = moves ? '' : id;
     /** Epoch of the last preview: a failover must not hit a primary that has taken over since. */
     let epoch = '0';
+    let predictions = 0;
     const dialog = open({
       title: instance ? `${words} ${instance}` : `${words}: ${this.#name}`,
       confirm: words,
@@ -99,6 +102,7 @@ export class Actions {
           dialog.fail(`“${length.value}” is not a duration like 500ms, 30s, 2m or 1h30m, or is longer than 365d`);
           return false;
         }
+        predictions += 1; // A later preview would enable the button while the request runs.
         const move = { to: moves ? select.value : undefined, epoch: verb === 'failOver' ? epoch : undefined };
         try {
           await this.#send(verb, instance, { ...move, forMs, comment: form.comment, requestedBy: form.requestedBy() });
@@ -113,16 +117,25 @@ export class Actions {
       const options = { to: moves && select.value, for: length.value.replace(/\s/g, ''), comment: form.comment };
       fill(form.equivalent, command(commandLine(VERBS[verb].command, [this.#name, instance].filter(Boolean), options)));
     };
+    /** Asks until there is a preview that the operator can confirm. That one stays. */
     const predict = async () => {
-      const to = select.value;
+      const own = ++predictions;
+      const isWanted = () => own === predictions && form.effect.isConnected;
       dialog.enable(false);
       showCommand();
-      const preview = await this.#preview(verb, moves ? to : instance);
-      if (to === select.value) {
+      while (isWanted()) {
+        const preview = await this.#preview(verb, moves ? select.value : instance);
+        if (!isWanted()) {
+          return;
+        }
         epoch = preview.epoch;
-        fill(form.effect, preview.text.map((sentence) => h('p', {}, sentence)));
+        patch(form.effect, preview.text.map((sentence) => h('p', {}, sentence)));
         form.effect.classList.toggle('bad', preview.rejected);
         dialog.enable(!preview.rejected);
+        if (!preview.rejected && !preview.mayArriveLater) {
+          return;
+        }
+        await delay(PREVIEW_AGAIN_MS);
       }
     };
     select.onchange = predict;
@@ -151,7 +164,7 @@ export class Actions {
   /**
    * @param {Verb} verb
    * @param {string} instance
-   * @returns {Promise<{rejected: boolean, text: string[], epoch: string}>}
+   * @returns {Promise<{rejected: boolean, text: string[], epoch: string, mayArriveLater?: boolean}>}
    */
   async #preview(verb, instance) {
     const operation = `PREVIEWED_OPERATION_${verb.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
@@ -159,7 +172,7 @@ export class Actions {
       return await get(`pools/${encodeName(this.#name)}:preview`, { operation, instance_id: instance });
     } catch (failure) {
       const epoch = this.#feed.data?.explanation.pool.primary?.epoch ?? '0';
-      return { rejected: false, text: [`There is no preview: ${messageOf(failure)}`], epoch };
+      return { rejected: false, text: [`There is no preview: ${messageOf(failure)}`], epoch, mayArriveLater: isTemporary(failure) };
     }
   }
 

@@ -38,7 +38,9 @@ export function open(asked) {
   const before = document.activeElement;
   const beforeAction = before instanceof HTMLElement ? before.dataset.action : undefined;
   dialog.addEventListener('close', () => {
-    openDialog = null;
+    if (openDialog === dialog) {
+      openDialog = null;
+    }
     dialog.remove();
     restoreFocus(before, beforeAction);
   });

@@ -3,7 +3,7 @@
  * operations, a few pools at a time. After an interruption it can be repeated, also with `coordctl drain`.
  */
 
-/** @import {Context, DrainPreview, DrainStep} from './types.js' */
+/** @import {Context, DrainPreview, DrainStep, Instance} from './types.js' */
 
 import { announce } from './announce.js';
 import { ApiError, encodeName, get, post } from './api.js';
@@ -11,19 +11,43 @@ import { delay } from './backoff.js';
 import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { command, commandLine, counted, icon, number } from './parts.js';
-import { MAX_COMMENT, RequestForm, messageOf, operationFailed } from './request-form.js';
+import { MAX_COMMENT, RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
 const AT_ONCE = 3;
 const POLL_MS = 400;
+const RETRY_MS = 1_000;
 const LISTED = 6;
+const MAX_INSTANCES = 1_000;
+/** The cordons, and again for instances that join in the meantime. */
+const MAX_ROUNDS = 3;
 const PATIENCE_MS = 30_000;
 
 /** @param {DrainStep} step */
 const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
 
-/** @type {(label: string, undo: boolean, pool?: string) => Promise<DrainPreview>} */
-const preview = (label, undo, pool) => get('hosts:previewDrain', { label, undo, pool }, { patience: PATIENCE_MS });
+/**
+ * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that.
+ *
+ * @template T
+ * @param {() => Promise<T>} request
+ */
+async function patiently(request) {
+  const began = performance.now();
+  while (true) {
+    try {
+      return await request();
+    } catch (failure) {
+      if (!isTemporary(failure) || performance.now() - began > PATIENCE_MS) {
+        throw failure;
+      }
+      await delay(RETRY_MS);
+    }
+  }
+}
+
+/** @type {(request: object) => Promise<DrainPreview>} */
+const preview = (request) => patiently(() => get('hosts:previewDrain', request, { patience: PATIENCE_MS }));
 
 /** @param {{pool: string, text: string}[]} steps */
 const stepList = (steps) =>
@@ -39,6 +63,7 @@ const stepList = (steps) =>
  * @property {string} label
  * @property {boolean} undo
  * @property {{comment: string, requestedBy: string}} body of its requests
+ * @property {string} drainedLabels
  * @property {string[]} waiting pools
  * @property {number} total
  * @property {number} done
@@ -91,7 +116,7 @@ export class HostDrain {
     showCommand();
     dialog.enable(false);
     try {
-      plan = await preview(label, undo);
+      plan = await preview({ label, undo });
       form.reason.maxLength = Math.max(1, MAX_COMMENT - plan.comment.length - 2);
       fill(form.effect, describe(plan, undo));
       dialog.enable(plan.steps.some((step) => kindOf(step) !== 'SKIP'));
@@ -103,9 +128,9 @@ export class HostDrain {
   /** @type {(label: string, undo: boolean, plan: DrainPreview, body: Run['body']) => Promise<void>} */
   #start = async (label, undo, plan, body) => {
     const waiting = plan.steps.map((step) => step.pool);
-    const { truncated } = plan;
+    const { truncated, drainedLabels } = plan;
     /** @type {Run} */
-    const run = { label, undo, body, waiting, total: waiting.length, done: 0, left: [], truncated, isStopped: false, hasEnded: false };
+    const run = { label, undo, body, drainedLabels, waiting, total: waiting.length, done: 0, left: [], truncated, isStopped: false, hasEnded: false };
     this.#run = run;
     this.#context.redraw();
     await Promise.all(Array.from({ length: AT_ONCE }, () => this.#work(run)));
@@ -123,7 +148,7 @@ export class HostDrain {
       } catch (failure) {
         text = operationFailed(failure, this.#context);
         // The other pools would fail in the same way.
-        run.isStopped ||= !(failure instanceof ApiError) || failure.status === 401 || failure.isTemporary;
+        run.isStopped ||= isTemporary(failure) || (failure instanceof ApiError && failure.status === 401);
       }
       if (text) {
         run.left.push({ pool, text });
@@ -172,24 +197,72 @@ async function finish(run, pool) {
   const path = `pools/${encodeName(pool)}`;
   const began = performance.now();
   let hasSwitched = false;
+  let rounds = 0;
   while (!run.isStopped) {
-    const [step] = (await preview(run.label, run.undo, pool)).steps;
+    const [step] = (await preview({ label: run.label, undo: run.undo, pool, drained_labels: run.drainedLabels })).steps;
     const kind = step ? kindOf(step) : '';
+    if (kind === '' || kind === 'SKIP') {
+      return step?.text ?? '';
+    }
     if (kind === 'SWITCH_OVER' && !hasSwitched) {
       hasSwitched = true;
-      await post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
+      await patiently(() => post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] })).catch(unlessChanged);
     } else if (kind === 'WAIT' && performance.now() - began < 2 * Number(step.withinMs)) {
       await delay(POLL_MS);
-    } else if (kind === 'CORDON' || kind === 'UNCORDON') {
-      for (const id of step.instanceIds) {
-        await post(`${path}/instances/${encodeName(id)}:${kind.toLowerCase()}`, run.body);
-      }
-      return '';
-    } else {
-      return kind === '' ? '' : kind === 'SKIP' ? step.text : 'the primary did not hand over';
+    } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
+      return 'the primary did not hand over';
+    } else if (rounds++ === MAX_ROUNDS) {
+      return 'it keeps changing';
+    } else if (kind === 'UNCORDON') {
+      await operate(run, path, step, 'uncordon');
+    } else if (!(await cordon(run, path, step))) {
+      return 'no instance elsewhere can be primary';
     }
   }
-  return 'stopped before its instances were cordoned';
+  return 'stopped before it was finished';
+}
+
+/**
+ * Ignores a rejection by the state of the pool, which an unconfirmed attempt may have changed. The next step shows it.
+ *
+ * @param {unknown} failure
+ */
+function unlessChanged(failure) {
+  if (!(failure instanceof ApiError) || failure.status !== 400 || failure.reason === 'INVALID_FIELD') {
+    throw failure;
+  }
+}
+
+/**
+ * Cordons, and takes that back if the other candidates have gone since the step was planned. Of two drains at the same
+ * time, at least one sees the cordons of the other here. Returns whether the cordons stay.
+ *
+ * @param {Run} run
+ * @param {string} path of the pool
+ * @param {DrainStep} step
+ */
+async function cordon(run, path, step) {
+  await operate(run, path, step, 'cordon');
+  /** @type {{instances: Instance[]}} */
+  const { instances } = await patiently(() => get(`${path}/instances`, { page_size: MAX_INSTANCES }));
+  const able = instances.filter((each) => each.live && each.electable && !each.left);
+  const tookTheLast = able.every((each) => each.cordon) && able.some((each) => step.instanceIds.includes(each.instanceId));
+  if (tookTheLast) {
+    await operate(run, path, step, 'uncordon');
+  }
+  return !tookTheLast;
+}
+
+/**
+ * @param {Run} run
+ * @param {string} path of the pool
+ * @param {DrainStep} step
+ * @param {'cordon' | 'uncordon'} verb
+ */
+async function operate(run, path, step, verb) {
+  for (const id of step.instanceIds) {
+    await patiently(() => post(`${path}/instances/${encodeName(id)}:${verb}`, run.body));
+  }
 }
 
 /** @param {Run} run */

@@ -3,7 +3,6 @@
 /** @import {Context, Page, Pool, Search} from './types.js' */
 
 import { get } from './api.js';
-import { delay } from './backoff.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
 import { choice, counted, empty, number, searchField } from './parts.js';
@@ -12,7 +11,6 @@ import { toPage } from './route.js';
 
 const PAGE = 50;
 const PAUSE_MS = 2_000;
-const SLOW_MS = 150;
 const PATIENCE_MS = 30_000;
 
 /** @type {Record<string, string>} */
@@ -70,14 +68,16 @@ export class ListView {
   run(signal) {
     this.#remember(toPage('pools', this.#filters));
     this.#feed.run(signal);
-    this.#showFirstPools(signal);
   }
 
   /**
    * @param {string} consistency
    * @param {AbortSignal} signal
    */
-  #search(consistency, signal) {
+  async #search(consistency, signal) {
+    if ((this.#feed.data ?? this.#first) === null && Object.values(this.#filters).join('') === '') {
+      await this.#showFirstPools(signal);
+    }
     const { q, label, state, order, reversed } = this.#filters;
     const request = {
       query: q,
@@ -93,22 +93,17 @@ export class ListView {
   }
 
   /**
-   * A search visits all pools. If that takes a while, the first ones by name are shown until it ends.
+   * A search visits all pools. If there are many, the first ones by name are shown until it ends.
    *
    * @param {AbortSignal} signal
    */
   async #showFirstPools(signal) {
-    await delay(SLOW_MS, signal);
-    if (this.#feed.data === null && !this.source.isStale && Object.values(this.#filters).join('') === '') {
-      try {
-        /** @type {{pools: Pool[]}} */
-        const { pools } = await get('pools', { page_size: PAGE, consistency: 'CONSISTENCY_STALE' }, { signal });
-        const found = pools.map((pool) => ({ pool: { ...pool, lastChange: undefined }, terms: [] }));
-        this.#first = found.length > 0 ? { pools: found, nextPageToken: '', counts: [], wallTimeMs: '0' } : null;
-        this.#context.redraw();
-      } catch {
-        // The search reports the failure.
-      }
+    /** @type {{pools: Pool[], nextPageToken: string}} */
+    const { pools, nextPageToken } = await get('pools', { page_size: PAGE, consistency: 'CONSISTENCY_STALE' }, { signal });
+    if (nextPageToken) {
+      const found = pools.map((pool) => ({ pool: { ...pool, lastChange: undefined }, terms: [] }));
+      this.#first = { pools: found, nextPageToken: '', counts: [], wallTimeMs: '0' };
+      this.#context.redraw();
     }
   }
 

@@ -39,12 +39,19 @@ export class RequestForm {
   requestedBy() {
     const name = this.#who.value.trim();
     setAuthor(name);
-    return name ? `${name} by the console` : 'the console';
+    return name ? `${name} in the console` : 'the console';
   }
 }
 
 /** @param {unknown} failure */
 export const messageOf = (failure) => (failure instanceof Error ? failure.message : String(failure));
+
+/**
+ * Whether the same request may succeed soon.
+ *
+ * @param {unknown} failure
+ */
+export const isTemporary = (failure) => !(failure instanceof ApiError) || failure.isTemporary;
 
 /**
  * Describes why an operation has failed, and offers to sign in if that may help.

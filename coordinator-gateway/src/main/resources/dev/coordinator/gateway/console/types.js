@@ -18,7 +18,8 @@
  *   settings: Settings, paused: boolean, instances: number, live: number, successors: number, nextInLine: string[],
  *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string}} Pool
  * @typedef {{instanceId: string, role: string, live: boolean, fresh: boolean, left: boolean, priority: number,
- *   address: string, labels: Record<string, string>, lastCheckInAgoMs: string, cordon?: Suspension}} Instance
+ *   electable: boolean, address: string, labels: Record<string, string>, lastCheckInAgoMs: string,
+ *   cordon?: Suspension}} Instance
  * @typedef {{instanceId: string, epoch: string, startMs: string, endMs: string, silentFromMs: string,
  *   endCause: string}} Term
  * @typedef {{terms: Term[], wallTimeMs: string, mayReadCheckpoints: boolean}} Timeline
@@ -34,7 +35,7 @@
  *   cordoned: number, drained: number}} Host
  * @typedef {{hosts: Host[], truncated: boolean, labels: string[], unlabeledInstances: number}} Hosts
  * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string}} DrainStep
- * @typedef {{steps: DrainStep[], truncated: boolean, comment: string}} DrainPreview
+ * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
  * @typedef {{nodeId: string, apiAddress: string, raftAddress: string, standing: string, withinReach?: boolean,
  *   behind?: string}} ClusterNode
  * @typedef {{clusterId: string, clusterName: string, nodeId: string, role: string, term: string, leaderId: string,

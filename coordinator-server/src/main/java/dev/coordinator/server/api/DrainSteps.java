@@ -3,6 +3,7 @@ package dev.coordinator.server.api;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.Role;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.v1.DrainStep;
@@ -11,6 +12,9 @@ import dev.coordinator.v1.PreviewDrainResponse;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Next steps of the drain of a host, one for each pool.
@@ -25,11 +29,14 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
 
     private final LabelFilter label;
     private final boolean undo;
+    private final List<String> drainedLabels;
     private final PreviewDrainResponse.Builder response = PreviewDrainResponse.newBuilder();
     private int steps;
     private int skipped;
 
-    DrainSteps(LabelFilter label, boolean undo) {
+    /** @param drainedLabels of all pools, each as {@code KEY=VALUE} */
+    DrainSteps(LabelFilter label, boolean undo, List<String> drainedLabels) {
+        this.drainedLabels = drainedLabels;
         this.label = label;
         this.undo = undo;
     }
@@ -67,8 +74,9 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
         List<InstanceView> open = instances.stream()
                 .filter(each -> label.matches(each) && each.cordon().isEmpty())
                 .toList();
-        if (!open.isEmpty()) {
-            return Optional.of(next(pool, instances, names(open)));
+        boolean isStopping = instances.stream().anyMatch(each -> label.matches(each) && each.role() == Role.DRAINING);
+        if (!open.isEmpty() || isStopping) {
+            return Optional.of(next(pool, instances, open));
         }
         return instances.stream()
                 .filter(each -> label.matches(each)
@@ -80,59 +88,66 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
                         step(DrainStepKind.DRAIN_STEP_KIND_SKIP, each.id() + " has another cordon, which expires"));
     }
 
-    private DrainStep.Builder next(PoolView pool, List<InstanceView> instances, List<String> open) {
+    private DrainStep.Builder next(PoolView pool, List<InstanceView> instances, List<InstanceView> open) {
         long handoverMillis =
                 pool.settings().drainTimeoutMillis() + pool.settings().leaseTtlMillis();
         if (pool.leaseState() instanceof LeaseState.Draining || pool.leaseState() instanceof LeaseState.Designated) {
             return step(DrainStepKind.DRAIN_STEP_KIND_WAIT, "wait for the running handover")
                     .setWithinMs(handoverMillis);
         }
+        List<String> ids = names(open);
+        Optional<InstanceId> primary =
+                pool.primary().map(PrimaryView::instance).filter(id -> ids.contains(id.value()));
+        if (pool.pause().isPresent() && (primary.isPresent() || pool.primary().isEmpty())) {
+            return step(DrainStepKind.DRAIN_STEP_KIND_SKIP, "the pool is paused, and has no primary elsewhere");
+        }
         Optional<InstanceId> other = bestElsewhere(pool, instances);
-        if (other.isEmpty()) {
+        // If the instances of the host can't be primary now, it is enough that another one may return.
+        boolean keepsCandidate = primary.isPresent() || open.stream().anyMatch(DrainSteps::isEligible)
+                ? other.isPresent()
+                : instances.stream()
+                        .anyMatch(each -> !label.matches(each) && each.cordon().isEmpty());
+        if (!keepsCandidate) {
             return step(DrainStepKind.DRAIN_STEP_KIND_SKIP, "no instance elsewhere can be primary");
         }
-        Optional<InstanceId> primary =
-                pool.primary().map(PrimaryView::instance).filter(id -> open.contains(id.value()));
         if (primary.isEmpty()) {
-            return step(DrainStepKind.DRAIN_STEP_KIND_CORDON, "cordon " + few(open))
-                    .addAllInstanceIds(open);
+            return step(DrainStepKind.DRAIN_STEP_KIND_CORDON, "cordon " + few(ids))
+                    .addAllInstanceIds(ids);
         }
-        if (pool.pause().isPresent()) {
-            return step(DrainStepKind.DRAIN_STEP_KIND_SKIP, "the pool is paused, and " + primary.get() + " is primary");
-        }
-        return step(
-                        DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER,
-                        "switch over to " + other.get() + ", then cordon " + few(open))
-                .addInstanceIds(other.get().value())
+        String to = other.orElseThrow().value();
+        return step(DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER, "switch over to " + to + ", then cordon " + few(ids))
+                .addInstanceIds(to)
                 .setWithinMs(handoverMillis);
     }
 
-    /** The cluster's own choice if that is elsewhere, otherwise the highest priority. */
+    /**
+     * The highest priority elsewhere, and among equals the cluster's own choice. An instance without the label is the
+     * last choice, because it may be on this host.
+     */
     private Optional<InstanceId> bestElsewhere(PoolView pool, List<InstanceView> instances) {
-        List<InstanceId> candidates = instances.stream()
-                .filter(each -> !label.matches(each)
-                        && !isOnDrainedHost(each, instances)
-                        && each.fresh()
-                        && !each.left()
-                        && each.attributes().electable()
-                        && each.cordon().isEmpty()
-                        && each.eviction().isEmpty())
-                .sorted(Comparator.comparingInt(
-                                (InstanceView each) -> each.attributes().priority())
-                        .reversed())
-                .map(InstanceView::id)
-                .toList();
-        return pool.nextInLine().stream()
-                .filter(candidates::contains)
-                .findFirst()
-                .or(() -> candidates.stream().findFirst());
+        Set<String> drained = Stream.concat(drainedLabels.stream(), DrainedLabels.of(instances))
+                .collect(Collectors.toSet());
+        return instances.stream()
+                .filter(each -> !label.matches(each) && isEligible(each) && each.fresh() && !hasAny(each, drained))
+                .min(Comparator.comparing(
+                                (InstanceView each) -> !each.attributes().labels().containsKey(label.key()))
+                        .thenComparingInt(each -> -each.attributes().priority())
+                        .thenComparing(each -> !pool.nextInLine().contains(each.id()))
+                        .thenComparingInt(each -> pool.nextInLine().indexOf(each.id())))
+                .map(InstanceView::id);
     }
 
-    /** An instance that joins a drained host has no cordon, but the one that it replaces has. */
-    private static boolean isOnDrainedHost(InstanceView instance, List<InstanceView> instances) {
+    private static boolean isEligible(InstanceView instance) {
+        return instance.live()
+                && !instance.left()
+                && instance.attributes().electable()
+                && instance.cordon().isEmpty()
+                && instance.eviction().isEmpty();
+    }
+
+    private static boolean hasAny(InstanceView instance, Set<String> labels) {
         return instance.attributes().labels().entrySet().stream()
-                .map(own -> new LabelFilter(own.getKey(), Optional.of(own.getValue())))
-                .anyMatch(host -> instances.stream().anyMatch(host::hasDrained));
+                .anyMatch(own -> labels.contains(own.getKey() + "=" + own.getValue()));
     }
 
     private static DrainStep.Builder step(DrainStepKind kind, String text) {
@@ -148,6 +163,6 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
     }
 
     PreviewDrainResponse response() {
-        return response.setComment(label.drainComment()).build();
+        return response.setComment(label.drainComment()).setDrainedLabels(String.join("\n", drainedLabels)).build();
     }
 }

@@ -236,19 +236,34 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
         if (!request.getPool().isEmpty()) {
             violations.requirePool(request.getPool());
         }
-        violations
-                .validated(() -> new DrainSteps(LabelFilter.parse(request.getLabel()), request.getUndo()))
-                .ifValid(responder, steps -> {
-                    if (request.getPool().isEmpty()) {
-                        scan(
-                                ReadConsistency.LINEARIZABLE,
-                                steps,
-                                responder,
-                                () -> responder.buildAndSend(steps::response));
-                    } else {
-                        previewDrain(new PoolName(request.getPool()), steps, responder);
-                    }
-                });
+        List<String> drained = request.getDrainedLabels().lines().limit(DrainedLabels.MAX_LABELS + 1).toList();
+        violations.require(
+                drained.size() <= DrainedLabels.MAX_LABELS,
+                "drained_labels",
+                "at most " + DrainedLabels.MAX_LABELS + " lines",
+                request.getDrainedLabels().lines().count());
+        violations.validated(() -> LabelFilter.parse(request.getLabel())).ifValid(responder, label -> {
+            if (request.getPool().isEmpty()) {
+                previewDrainOfAll(label, request.getUndo(), responder);
+            } else {
+                DrainSteps steps = new DrainSteps(label, request.getUndo(), drained);
+                previewDrain(new PoolName(request.getPool()), steps, responder);
+            }
+        });
+    }
+
+    /** Needs two passes, because the step of each pool depends on the cordons in all others. */
+    private void previewDrainOfAll(LabelFilter label, boolean undo, Responder<PreviewDrainResponse> responder) {
+        Caller caller = Caller.current();
+        DrainedLabels drained = new DrainedLabels();
+        scan(ReadConsistency.LINEARIZABLE, drained, responder, () -> {
+            DrainSteps steps = new DrainSteps(label, undo, drained.labels());
+            scanner.scan(
+                    caller,
+                    steps,
+                    () -> responder.buildAndSend(steps::response),
+                    failure -> responder.fail(queries.toError(failure)));
+        });
     }
 
     private void previewDrain(PoolName name, DrainSteps steps, Responder<PreviewDrainResponse> responder) {

@@ -16,6 +16,7 @@ import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DrainStep;
+import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetActivityRequest;
 import dev.coordinator.v1.GetActivityResponse;
@@ -234,6 +235,46 @@ final class OverviewTest {
                         .build());
 
         assertThat(drain("host=h1", false)).containsExactly("expiring SKIP []", "replaced SKIP []");
+    }
+
+    @Test
+    void drainAvoidsAHostThatIsDrainedInAnotherPool() {
+        checkIn("new", "b", "h1");
+        checkIn("new", "newcomer", "h2");
+        checkIn("old", "b", "h3");
+        checkIn("old", "a", "h2");
+        cordon("old", "drain host=h2");
+        PreviewDrainRequest all =
+                PreviewDrainRequest.newBuilder().setLabel("host=h1").build();
+        String drained = overview.previewDrain(all).getDrainedLabels();
+
+        assertThat(drained).isEqualTo("host=h2");
+        assertThat(drain("host=h1", false)).containsExactly("new SKIP []");
+        assertThat(overview.previewDrain(all.toBuilder()
+                                .setPool("new")
+                                .setDrainedLabels(drained)
+                                .build())
+                        .getSteps(0)
+                        .getKind())
+                .isEqualTo(DrainStepKind.DRAIN_STEP_KIND_SKIP);
+    }
+
+    @Test
+    void drainDecidesAsCoordctlDoes() {
+        for (String pool : List.of("stopping", "unlabeled", "vacant")) {
+            checkIn(pool, "a", "h1");
+            checkIn(pool, "b", "h2");
+        }
+        cordon("stopping", "drain host=h1");
+        node.leases()
+                .checkIn(TestNode.checkIn("unlabeled", "c", 0, 0).setPriority(9).build());
+        node.operations().pause(PauseRequest.newBuilder().setPool("vacant").build());
+        node.leases().checkIn(request("vacant", "a", "h1").setRelease(true).build());
+        node.leases().checkIn(request("sick", "a", "h1").setElectable(false).build());
+        node.leases().checkIn(request("sick", "b", "h2").setElectable(false).build());
+
+        assertThat(drain("host=h1", false))
+                .containsExactly("sick CORDON [a]", "stopping WAIT []", "unlabeled SWITCH_OVER [b]", "vacant SKIP []");
     }
 
     @Test
