@@ -3,9 +3,9 @@ package dev.coordinator.server.api;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolView;
-import dev.coordinator.lease.Role;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.PrimaryView;
+import dev.coordinator.lease.Role;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.PreviewDrainResponse;
@@ -96,14 +96,14 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
                     .setWithinMs(handoverMillis);
         }
         List<String> ids = names(open);
-        Optional<InstanceId> primary =
-                pool.primary().map(PrimaryView::instance).filter(id -> ids.contains(id.value()));
+        Optional<InstanceId> primary = pool.primary().map(PrimaryView::instance).filter(id -> ids.contains(id.value()));
         if (pool.pause().isPresent() && (primary.isPresent() || pool.primary().isEmpty())) {
             return step(DrainStepKind.DRAIN_STEP_KIND_SKIP, "the pool is paused, and has no primary elsewhere");
         }
         Optional<InstanceId> other = bestElsewhere(pool, instances);
         // If the instances of the host can't be primary now, it is enough that another one may return.
-        boolean keepsCandidate = primary.isPresent() || open.stream().anyMatch(DrainSteps::isEligible)
+        boolean takesCandidate = primary.isPresent() || open.stream().anyMatch(DrainSteps::isEligible);
+        boolean keepsCandidate = takesCandidate
                 ? other.isPresent()
                 : instances.stream()
                         .anyMatch(each -> !label.matches(each) && each.cordon().isEmpty());
@@ -129,8 +129,8 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
                 .collect(Collectors.toSet());
         return instances.stream()
                 .filter(each -> !label.matches(each) && isEligible(each) && each.fresh() && !hasAny(each, drained))
-                .min(Comparator.comparing(
-                                (InstanceView each) -> !each.attributes().labels().containsKey(label.key()))
+                .min(Comparator.comparing((InstanceView each) ->
+                                !each.attributes().labels().containsKey(label.key()))
                         .thenComparingInt(each -> -each.attributes().priority())
                         .thenComparing(each -> !pool.nextInLine().contains(each.id()))
                         .thenComparingInt(each -> pool.nextInLine().indexOf(each.id())))
@@ -163,6 +163,8 @@ final class DrainSteps implements PoolScanner.PoolVisitor {
     }
 
     PreviewDrainResponse response() {
-        return response.setComment(label.drainComment()).setDrainedLabels(String.join("\n", drainedLabels)).build();
+        return response.setComment(label.drainComment())
+                .setDrainedLabels(String.join("\n", drainedLabels))
+                .build();
     }
 }

@@ -236,7 +236,10 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
         if (!request.getPool().isEmpty()) {
             violations.requirePool(request.getPool());
         }
-        List<String> drained = request.getDrainedLabels().lines().limit(DrainedLabels.MAX_LABELS + 1).toList();
+        List<String> drained = request.getDrainedLabels()
+                .lines()
+                .limit(DrainedLabels.MAX_LABELS + 1)
+                .toList();
         violations.require(
                 drained.size() <= DrainedLabels.MAX_LABELS,
                 "drained_labels",

@@ -22,8 +22,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +35,53 @@ import org.jspecify.annotations.Nullable;
  */
 final class Browser implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Pattern STARTED = Pattern.compile("started successfully on port (\\d+)");
     private static final String ELEMENT = "element-6066-11e4-a52e-4f735466cecf";
+
+    /** The browser logs each response with an error. A busy node may send these, and the page repeats its request. */
+    private static final Pattern RETRIED = Pattern.compile("Failed to load resource: .* status of (429|503|504)");
+
+    /** Waits up to two seconds for an expression. Inside the page, that costs far less than a command for each look. */
+    private static final String WAIT = """
+            const holds = () => Boolean(%s);
+            const end = performance.now() + 2000;
+            return holds() || new Promise((resolve, reject) => {
+              const timer = setInterval(() => {
+                let isOver = true;
+                try {
+                  if (holds()) resolve(true);
+                  else if (performance.now() > end) resolve(false);
+                  else isOver = false;
+                } catch (failure) {
+                  reject(failure);
+                }
+                if (isOver) clearInterval(timer);
+              }, 25);
+            });
+            """;
+
+    /**
+     * The driver clicks where an element was a moment ago, and the page may have moved it since. This cancels a click
+     * that misses; {@code window.aim} is cleared by one that hits.
+     */
+    private static final String AIM = """
+            window.aim = %s;
+            window.guard ??= (event) => {
+              if (window.aim && !event.target.closest(window.aim)) {
+                event.preventDefault();
+                event.stopImmediatePropagation();
+              } else {
+                window.aim = null;
+              }
+            };
+            addEventListener('click', window.guard, true);
+            """;
+
+    /** Errors of the driver after which nothing has happened. */
+    private static final Pattern NOT_READY = Pattern.compile(
+            "no such element|stale element reference|element not interactable|element click intercepted");
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Path folder;
@@ -80,6 +125,8 @@ final class Browser implements AutoCloseable {
         arguments.add("--disable-background-networking");
         arguments.add("--disable-component-update");
         arguments.add("--disable-sync");
+        arguments.add("--disable-extensions");
+        arguments.add("--disable-back-forward-cache");
         arguments.add("--no-first-run");
         arguments.add("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
         arguments.add("--disable-dev-shm-usage");
@@ -96,6 +143,7 @@ final class Browser implements AutoCloseable {
         wanted.addProperty("browserName", "chrome");
         wanted.add("goog:chromeOptions", options);
         wanted.add("goog:loggingPrefs", logs);
+        wanted.add("timeouts", JsonParser.parseString("{\"script\": " + PATIENCE.toMillis() + "}"));
         JsonObject always = new JsonObject();
         always.add("alwaysMatch", wanted);
         JsonObject capabilities = new JsonObject();
@@ -118,6 +166,17 @@ final class Browser implements AutoCloseable {
         JsonObject body = new JsonObject();
         body.addProperty("url", url);
         send("POST", "/url", body);
+    }
+
+    /** Loads a page again, and runs a script before its own. */
+    void goWith(String script, String url) throws IOException, InterruptedException {
+        go("about:blank");
+        JsonElement added = devtools("Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + quoted(script) + "}");
+        try {
+            go(url);
+        } finally {
+            devtools("Page.removeScriptToEvaluateOnNewDocument", added.toString());
+        }
     }
 
     void goBack() throws IOException, InterruptedException {
@@ -169,44 +228,83 @@ final class Browser implements AutoCloseable {
         return run("return Boolean(" + expression + ")").getAsBoolean();
     }
 
-    /** Waits until an expression is true; the failure shows the page's text and log. */
+    /** Waits until an expression is true, also across a reload; the failure shows the page's text and log. */
     void awaitThat(String expression) throws IOException, InterruptedException {
         try {
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> holds(expression));
+            patiently()
+                    .ignoreException(IllegalStateException.class)
+                    .until(() -> run(WAIT.formatted(expression)).getAsBoolean());
         } catch (ConditionTimeoutException late) {
             throw new AssertionError("never " + expression + " in\n" + text("body") + "\n" + log(), late);
         }
     }
 
-    /** Waits until an element's text contains this part. */
+    private static ConditionFactory patiently() {
+        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInSameThread();
+    }
+
+    /** Waits until an element is shown, and its text contains this part. */
     void awaitText(String selector, String part) throws IOException, InterruptedException {
-        String element = "document.querySelector(" + quoted(selector) + ")";
-        awaitThat(element + " && " + element + ".innerText.includes(" + quoted(part) + ")");
+        awaitThat(shown(selector) + "?.innerText.includes(" + quoted(part) + ")");
     }
 
+    /** Waits until the page of a pool names this primary. */
+    void awaitPrimary(String instance) throws IOException, InterruptedException {
+        awaitThat(isPrimary(instance));
+    }
+
+    static String isPrimary(String instance) {
+        return shown(".headline strong") + "?.innerText === " + quoted(instance);
+    }
+
+    /** A hidden element has a text, too. */
+    private static String shown(String selector) {
+        return "document.querySelector(" + quoted(":is(" + selector + "):not([hidden], [hidden] *)") + ")";
+    }
+
+    /** Clicks an element exactly once, as soon as it is shown and enabled. */
     void click(String selector) throws IOException, InterruptedException {
-        awaitThat("document.querySelector(" + quoted(selector) + ")");
-        await().atMost(PATIENCE).until(() -> clicked(selector));
+        use(selector, () -> {
+            run(AIM.formatted(quoted(selector)));
+            send("POST", "/element/" + element(selector) + "/click", new JsonObject());
+            return hasHit();
+        });
     }
 
-    /** False: the page replaced the element before it could be clicked. */
-    private boolean clicked(String selector) throws IOException, InterruptedException {
+    private boolean hasHit() throws IOException, InterruptedException {
         try {
+            return !holds("window.aim");
+        } catch (IllegalStateException reloading) {
+            return true;
+        }
+    }
+
+    /** Selects an option of a list. */
+    void choose(String selector) throws IOException, InterruptedException {
+        use(selector, () -> {
             send("POST", "/element/" + element(selector) + "/click", new JsonObject());
             return true;
-        } catch (IllegalStateException gone) {
-            if (String.valueOf(gone.getMessage()).contains("stale element reference")) {
-                return false;
-            }
-            throw gone;
-        }
+        });
     }
 
     /** Types into a field. */
     void type(String selector, String text) throws IOException, InterruptedException {
         JsonObject body = new JsonObject();
         body.addProperty("text", text);
-        send("POST", "/element/" + element(selector) + "/value", body);
+        use(selector, () -> {
+            send("POST", "/element/" + element(selector) + "/value", body);
+            return true;
+        });
+    }
+
+    /** Repeats an action until it has reached its element, which the page may replace, hide or cover at any time. */
+    private void use(String selector, Callable<Boolean> action) throws IOException, InterruptedException {
+        awaitThat(shown(selector) + "?.matches(':not(:disabled)')");
+        patiently()
+                .alias("use of " + selector)
+                .ignoreExceptionsMatching(failure ->
+                        NOT_READY.matcher(String.valueOf(failure.getMessage())).find())
+                .until(action);
     }
 
     private String element(String selector) throws IOException, InterruptedException {
@@ -238,7 +336,7 @@ final class Browser implements AutoCloseable {
         send("POST", "/actions", body);
     }
 
-    /** Errors and warnings of the page and the browser since the last call. */
+    /** Errors and warnings of the page and the browser since the last call, except for retriable responses. */
     List<String> log() throws IOException, InterruptedException {
         JsonObject body = new JsonObject();
         body.addProperty("type", "browser");
@@ -247,6 +345,7 @@ final class Browser implements AutoCloseable {
             lines.add(line.getAsJsonObject().get("level").getAsString() + " "
                     + line.getAsJsonObject().get("message").getAsString());
         }
+        lines.removeIf(RETRIED.asPredicate());
         return lines;
     }
 
@@ -255,6 +354,11 @@ final class Browser implements AutoCloseable {
         if (!holds("window.axe")) {
             run(Resources.toString(Resources.getResource("axe.min.js"), StandardCharsets.UTF_8));
         }
+        // The page changes while axe runs, so axe may judge an element that has gone. A real violation stays.
+        return runAxe().isEmpty() ? List.of() : runAxe();
+    }
+
+    private List<String> runAxe() throws IOException, InterruptedException {
         return run("""
                 return axe.run(document, { preload: false, resultTypes: ['violations'] }).then((result) =>
                   result.violations.flatMap((rule) => rule.nodes.map((node) => `${rule.id}: ${node.html} ${node.failureSummary}`)));

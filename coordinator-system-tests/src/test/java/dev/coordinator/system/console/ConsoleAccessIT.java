@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ final class ConsoleAccessIT {
         browser.awaitText("dialog .trouble", "token");
         browser.press("\uE00C");
         signIn("#sign-in-button", READER);
-        browser.awaitText(".headline strong", "a");
+        browser.awaitPrimary("a");
         browser.awaitText(".checkpoints", "read_checkpoints");
         browser.awaitText("#liveness", "Live");
         switchOver();
@@ -122,10 +123,12 @@ final class ConsoleAccessIT {
     }
 
     private void switchOver() throws Exception {
+        checkIn("a", "{}");
+        checkIn("b", "{}"); // Only a fresh instance is chosen.
         browser.click("[data-action=switchOver]");
         browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
         browser.type("dialog input[name=reason]", "new kernel");
-        browser.click("dialog button.primary:enabled");
+        browser.click("dialog button.primary");
     }
 
     private static String hash(String token) throws Exception {
@@ -139,14 +142,18 @@ final class ConsoleAccessIT {
                 .statusCode();
     }
 
-    private void checkIn(String instance, String body) throws IOException, InterruptedException {
+    private void checkIn(String instance, String body) {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(url + "/v1/pools/demo/instances/" + instance + ":checkIn"))
                 .header("Authorization", "Bearer " + OPERATOR)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = await().atMost(Browser.PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> client.send(request, HttpResponse.BodyHandlers.ofString()),
+                        each -> !List.of(429, 503, 504).contains(each.statusCode()));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 }

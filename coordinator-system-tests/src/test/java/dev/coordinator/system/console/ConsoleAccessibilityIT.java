@@ -3,6 +3,7 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ImmutableMap;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
@@ -23,11 +24,11 @@ final class ConsoleAccessibilityIT {
     private static final String LONG = "a-name-that-is-longer-than-any-screen-is-wide/" + "x".repeat(60);
 
     /** Every page, with an element that it has when it is complete. */
-    private static final Map<String, String> PAGES = Map.of(
+    private static final Map<String, String> PAGES = ImmutableMap.of(
             "#/", ".attention tbody tr",
             "#/pools", ".list #pools tbody tr",
             "#/pools/demo", ".checkpoints",
-            "#/hosts", "#results tbody tr",
+            "#/hosts", ".hosts tbody tr",
             "#/cluster", ".node");
 
     private static final String TOO_WIDE = "return [...document.querySelectorAll('html, .card, dialog')]"

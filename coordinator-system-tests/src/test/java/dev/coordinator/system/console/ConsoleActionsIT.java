@@ -30,60 +30,91 @@ final class ConsoleActionsIT {
             };
             """;
 
+    /** Lets each preview, switchover and cordon fail once, as during an election. */
+    private static final String FAILS_ONCE = """
+            const real = window.fetch;
+            const seen = new Set();
+            window.fetch = (url, request) => {
+              if (/:preview|:cordon|:switchOver/.test(url.pathname) && seen.size < seen.add(url.pathname).size) {
+                return Promise.resolve(new Response('{"message": "no leader"}', { status: 503 }));
+              }
+              return real(url, request);
+            };
+            """;
+
+    /** Holds back cordons until the test calls {@code proceed}. */
+    private static final String HOLDS_CORDONS = """
+            const real = window.fetch;
+            window.fetch = async (url, request) => {
+              if (url.pathname.endsWith(':cordon') && !window.proceed) {
+                await new Promise((resolve) => { window.proceed = resolve; });
+              }
+              return real(url, request);
+            };
+            """;
+
     @TempDir
-    static Path browserFolder;
+    static Path folder;
 
     private static Browser browser;
+    private static TestNode node;
+    private static int pools = 100;
 
-    @TempDir
-    Path folder;
-
-    private TestNode node;
+    /** Each test has a pool of its own. */
+    private final String pool = "demo-" + pools++;
 
     @BeforeAll
-    static void openBrowser() throws Exception {
-        browser = Browser.open(browserFolder);
+    static void start() throws Exception {
+        browser = Browser.open(folder);
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
     }
 
     @AfterAll
-    static void closeBrowser() {
+    static void stop() {
         if (browser != null) {
             browser.close();
+        }
+        if (node != null) {
+            node.close();
         }
     }
 
     @BeforeEach
-    void start() throws Exception {
-        node = ClusterSpec.embedded("dev-node").startOne(folder);
-        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
+    void createPool() throws Exception {
+        if (!node.isAlive()) {
+            node.start();
+        }
+        node.rest()
+                .send(
+                        "PATCH",
+                        "/v1/pools/" + pool + "/settings",
+                        "{\"checkInIntervalMs\": 60000, \"leaseTtlMs\": 600000}");
         checkIn("a", "{}");
         checkIn("b", "{}");
         checkIn("c", "{\"electable\": false, \"unelectableReason\": \"disk full\"}");
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void leavePage() throws Exception {
         browser.go("about:blank");
         browser.log(); // Otherwise the next test would see it.
-        if (node != null) {
-            node.close();
-        }
     }
 
     @Test
     void switchoverIsRequestedAndFollowedUntilItIsDone() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
 
         browser.click("[data-action=switchOver]");
         browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
         assertThat(browser.text("#effect")).contains("If a didn't stop within 1m, it would stay primary.");
-        browser.click("dialog option[value=b]");
+        browser.choose("dialog option[value=b]");
         confirm(); // Not without a comment.
         assertThat(browser.holds("document.querySelector('dialog input[name=reason]:invalid')"))
                 .isTrue();
         browser.type("dialog input[name=reason]", "new kernel");
         browser.type("dialog input[name=author]", "alice");
-        assertThat(browser.text("#equivalent")).isEqualTo("coordctl switchover demo --to b --comment 'new kernel'");
+        assertThat(browser.text("#equivalent"))
+                .isEqualTo("coordctl switchover " + pool + " --to b --comment 'new kernel'");
         browser.click("dialog button.primary");
 
         browser.awaitText(".notice", "a is asked to stop; then b takes over.");
@@ -92,8 +123,8 @@ final class ConsoleActionsIT {
         checkIn("a", "{\"release\": true}");
         checkIn("b", "{}");
         browser.awaitText(".notice", "b is primary, epoch 2, after a: switchover");
-        browser.awaitText(".changes", "by alice by the console from 127.0.0.1: new kernel");
-        browser.awaitText(".headline strong", "b");
+        browser.awaitText(".changes", "by alice in the console from 127.0.0.1: new kernel");
+        browser.awaitPrimary("b");
         assertThat(browser.log()).isEmpty();
     }
 
@@ -105,22 +136,25 @@ final class ConsoleActionsIT {
         checkIn("b", second);
         checkIn("alone", "x", first.formatted(""));
         open("/#/hosts");
+        browser.run(FAILS_ONCE);
 
         browser.click("[data-action='drain host=h1']");
-        browser.awaitText("#effect", "demo: switch over to b, then cordon a");
+        browser.awaitText("#effect", pool + ": switch over to b, then cordon a");
         assertThat(browser.text("#effect")).contains("alone: no instance elsewhere can be primary");
         browser.type("dialog input[name=reason]", "new kernel");
         assertThat(browser.text("#equivalent")).isEqualTo("coordctl drain --label host=h1 --comment 'new kernel'");
         confirm();
         await().atMost(Browser.PATIENCE)
-                .until(() -> node.rest().read("/v1/pools/demo").toString().contains("POOL_STATE_DRAINING"));
-        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+                .until(() -> node.rest().read("/v1/pools/" + pool).toString().contains("POOL_STATE_DRAINING"));
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
+                .doesNotContain("cordon");
         checkIn("a", first.formatted(", \"release\": true"));
         checkIn("b", second);
 
         browser.awaitText(".notice", "host=h1 is only partly drained: 1 of 2 pools");
         browser.awaitText("[data-key=h1]", "partly drained");
-        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).contains("drain host=h1: new kernel");
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
+                .contains("drain host=h1: new kernel");
         assertThat(node.rest().read("/v1/pools/alone/instances/x").toString())
                 .contains("ROLE_PRIMARY")
                 .doesNotContain("cordon");
@@ -129,15 +163,46 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "done");
         confirm();
         browser.awaitText(".notice", "host=h1 is in service again");
-        assertThat(node.rest().read("/v1/pools/demo/instances/a").toString()).doesNotContain("cordon");
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
+                .doesNotContain("cordon");
         assertThat(browser.log()).isEmpty();
     }
 
     @Test
+    void drainTakesItsCordonBackIfTheLastOtherCandidateHasGone() throws Exception {
+        checkIn("b", "{\"labels\": {\"host\": \"h3\"}}");
+        open("/#/hosts");
+        browser.run(HOLDS_CORDONS);
+        browser.click("[data-action='drain host=h3']");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+        browser.awaitThat("window.proceed");
+
+        checkIn("a", "{\"electable\": false}");
+        browser.run("proceed()");
+
+        browser.awaitText(".notice", pool + ": no instance elsewhere can be primary");
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/b").toString())
+                .doesNotContain("cordon");
+    }
+
+    @Test
+    void previewIsRequestedAgainAfterAFailure() throws Exception {
+        open("/#/pools/" + pool);
+        browser.run(FAILS_ONCE);
+
+        browser.click("[data-action=switchOver]");
+
+        browser.awaitText("#effect", "b would take over");
+        assertThat(browser.holds("document.querySelector('dialog button.primary').disabled"))
+                .isFalse();
+    }
+
+    @Test
     void overduePrimaryIsNeverGreenAndCanBeFailedOver() throws Exception {
-        node.rest().send("PATCH", "/v1/pools/demo/settings", "{\"checkInIntervalMs\": 100}");
+        node.rest().send("PATCH", "/v1/pools/" + pool + "/settings", "{\"checkInIntervalMs\": 100}");
         checkIn("a", "{}");
-        open("/#/pools");
+        open("/#/pools?q=" + pool);
         browser.awaitText("#pools .badge.doubtful", "renewal overdue");
         assertThat(browser.holds("document.querySelector('#pools .good')")).isFalse();
         browser.click("#pools tbody a");
@@ -156,7 +221,7 @@ final class ConsoleActionsIT {
 
     @Test
     void unelectableInstancesCannotBeSelected() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
 
         browser.click("[data-action=switchOver]");
 
@@ -168,7 +233,7 @@ final class ConsoleActionsIT {
     /** A button that is replaced while it is pressed would lose the click. */
     @Test
     void buttonIsKeptWhileThePoolIsReloaded() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
         browser.awaitThat("document.querySelector('[data-action=switchOver]')");
         browser.run(
                 "window.kept = [...document.querySelectorAll('[data-action]')]; performance.clearResourceTimings()");
@@ -183,7 +248,7 @@ final class ConsoleActionsIT {
 
     @Test
     void pauseLastsForTheSelectedTime() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
         browser.click("[data-action=pause]");
         browser.awaitText("#effect", "a would stay primary");
         browser.type("dialog input[name=length]", "a while");
@@ -193,19 +258,19 @@ final class ConsoleActionsIT {
         browser.run("document.querySelector('dialog input[name=length]').value = '30m'");
         browser.click("dialog button.primary");
 
-        browser.awaitText(".notice", "demo is paused for 30m. a stays primary");
+        browser.awaitText(".notice", pool + " is paused for 30m. a stays primary");
         browser.awaitText(".state", "paused");
 
         browser.click("[data-action=resume]");
         browser.type("dialog input[name=reason]", "network works");
         confirm();
-        browser.awaitText(".notice", "Automatic failover is resumed for demo. a is primary.");
+        browser.awaitText(".notice", "Automatic failover is resumed for " + pool + ". a is primary.");
         browser.awaitText(".state", "healthy");
     }
 
     @Test
     void cordonOfThePrimaryExplainsItsEffect() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
 
         browser.click("[data-action='cordon a']");
         browser.awaitText("#effect", "It is the primary: it would be asked to stop");
@@ -226,7 +291,7 @@ final class ConsoleActionsIT {
 
     @Test
     void errorOfTheNodeIsShownUnchanged() throws Exception {
-        open("/#/pools/demo");
+        open("/#/pools/" + pool);
         browser.click("[data-action=switchOver]");
         browser.awaitText("#effect", "b would take over");
         browser.type("dialog input[name=reason]", "too late");
@@ -239,32 +304,31 @@ final class ConsoleActionsIT {
 
     @Test
     void lastKnownStateStaysVisibleWhenTheNodeIsUnreachable() throws Exception {
-        open("/#/pools");
-        browser.awaitText("#pools tbody", "demo");
+        open("/#/pools?q=" + pool);
+        browser.awaitText("#pools tbody", pool);
 
         node.close();
         browser.awaitText("#stale", "STALE: read");
-        assertThat(browser.text("#stale")).contains("the node does not respond", "Countdowns are stopped.");
-        assertThat(browser.text("#pools tbody")).contains("demo");
+        browser.awaitText("#stale", "the node does not respond"); // A node that is stopping still responds.
+        assertThat(browser.text("#stale")).contains("Countdowns are stopped.");
+        assertThat(browser.text("#pools tbody")).contains(pool);
         browser.awaitText("#announcements", "The data is outdated");
         assertThat(browser.holds("document.querySelector('main.outdated')")).isTrue();
         String stopped = browser.text("#pools td.left");
-        browser.awaitThat("!document.getElementById('stale-text').innerText.includes('less than 1s')");
+        String age = browser.text("#stale-text");
+        browser.awaitThat("document.getElementById('stale-text').innerText !== " + Browser.quoted(age));
         assertThat(browser.text("#pools td.left")).isEqualTo(stopped);
 
         node.start();
         browser.awaitThat("document.getElementById('stale').hidden");
         browser.awaitText("#liveness", "Live");
-        checkIn("later", "x", "{}");
+        checkIn(pool + "-later", "x", "{}");
         browser.awaitText("#pools", "later");
     }
 
     @Test
     void signInSucceedsAndTheTokenIsInNoUrl() throws Exception {
-        String script = browser.devtools(
-                        "Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + Browser.quoted(WANTS_A_TOKEN) + "}")
-                .toString();
-        browser.go(node.url() + "/#/pools");
+        browser.goWith(WANTS_A_TOKEN, node.url() + "/#/pools");
         browser.awaitText("#sign-in", "a token");
 
         browser.click("#sign-in-button");
@@ -277,20 +341,19 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=token]", "right");
         browser.click("dialog button.primary");
 
-        browser.awaitText("#pools tbody", "demo");
+        browser.awaitText("#pools tbody", pool);
         browser.awaitText("#liveness", "Live");
         assertThat(browser.holds("window.asked.some((url) => url.includes('right') || url.includes('wrong'))"))
                 .isFalse();
         assertThat(browser.holds("JSON.stringify({ ...localStorage }).includes('right')"))
                 .isFalse();
+        browser.run("window.isOld = true");
         browser.click("#account");
-        browser.awaitText("#sign-in", "a token");
-        browser.devtools("Page.removeScriptToEvaluateOnNewDocument", script);
+        browser.awaitThat("!window.isOld && sessionStorage.length === 0");
     }
 
-    /** The button is disabled until the preview has arrived. */
     private static void confirm() throws Exception {
-        browser.click("dialog button.primary:enabled");
+        browser.click("dialog button.primary");
     }
 
     private void open(String place) throws Exception {
@@ -299,7 +362,7 @@ final class ConsoleActionsIT {
     }
 
     private void checkIn(String instance, String body) throws Exception {
-        checkIn("demo", instance, body);
+        checkIn(pool, instance, body);
     }
 
     private void checkIn(String pool, String instance, String body) throws Exception {

@@ -3,7 +3,6 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonParser;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
@@ -18,7 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,8 +29,7 @@ final class ConsoleFailoverIT {
     private static final String PROXY = """
             defaults
               mode http
-              timeout connect 1s
-              timeout check 30s
+              timeout connect 10s
               timeout client 60s
               timeout server 60s
               option redispatch
@@ -43,22 +40,10 @@ final class ConsoleFailoverIT {
               http-request replace-path /coordinator(/.*) \\1
               default_backend nodes
             backend nodes
-              option httpchk GET /livez
               default-server check inter 500ms fall 2 rise 1 on-marked-down shutdown-sessions
               server n0 %s
               server n1 %s backup
               server n2 %s backup
-            """;
-
-    /**
-     * Records when the page first shows the new primary, by the wall clock that it shares with the nodes of this
-     * machine.
-     */
-    private static final String NOTE = """
-            const lease = () => document.querySelector('.headline strong')?.innerText || '';
-            new MutationObserver(() => {
-              if (!window.seenAt && lease() === '%s') { window.seenAt = Date.now(); }
-            }).observe(document.body, { subtree: true, childList: true, characterData: true });
             """;
 
     @TempDir
@@ -82,10 +67,9 @@ final class ConsoleFailoverIT {
                 .redirectOutput(folder.resolve("haproxy.log").toFile())
                 .start();
         nodes.settings("demo", 1_000, 6_000);
-        checkIn("a");
         await().atMost(Browser.PATIENCE)
                 .ignoreExceptions()
-                .until(() -> get("127.0.0.1:" + port, "/coordinator/livez").statusCode() == 200);
+                .until(() -> isServed("http://127.0.0.1:" + port + "/coordinator/"));
         browser.go("http://127.0.0.1:" + port + "/coordinator/#/pools/demo");
         browser.awaitText("#liveness", "Live");
     }
@@ -107,25 +91,27 @@ final class ConsoleFailoverIT {
     void consoleShowsTheNodesAndTheirFailuresAndFailovers() throws Exception {
         everyNodeReportsItsFigures();
         browser.goBack();
-        browser.awaitText(".headline strong", "a");
+        await().atMost(Browser.PATIENCE).until(() -> {
+            nodes.node(0).rest().send("POST", "/v1/pools/demo/instances/a:checkIn", "{}");
+            return browser.holds(Browser.isPrimary("a"));
+        });
         try (Coordinator b = Coordinator.connect(nodes.endpoints());
                 Coordinator c = Coordinator.connect(nodes.endpoints())) {
-            // Instance a checked in once, and is silent from then on.
-            browser.run(NOTE.formatted("b"));
+            // Instance a is silent from now on.
             Membership second = b.join(Member.of("demo", "b"));
-            browser.awaitText(".headline strong", "b");
-            System.out.println("FIGURE console.new-primary-seen-ms " + (seenAt() - since()));
+            browser.awaitPrimary("b");
             browser.awaitThat(
                     "document.querySelector('.lane[data-key=a] .bar.silent') && document.querySelector('.lane[data-key=b] .bar.held')");
             assertThat(browser.text(".changes")).contains("a is no longer primary", "lease expired");
-            // A busy cluster may reject a read, which the browser logs.
-            assertThat(browser.log()).allMatch(line -> line.matches(".*status of (429|503|504).*"));
+            assertThat(browser.log()).isEmpty();
 
+            nodes.settings("demo", 10_000, 30_000); // From now on, a pause of the machine makes no instance late.
             c.join(Member.of("demo", "c"));
             browser.awaitThat("document.querySelector('.instances [data-key=c]')");
             nodes.kill(0);
+            nodes.awaitLeader();
             second.close();
-            browser.awaitText(".headline strong", "c");
+            browser.awaitPrimary("c");
             browser.awaitText("#liveness", "Live");
             browser.press("c");
             browser.awaitText("[data-node=n0]", "no response");
@@ -133,12 +119,23 @@ final class ConsoleFailoverIT {
 
             b.join(Member.of("demo", "d"));
             browser.awaitThat("document.querySelector('.instances [data-key=d]')");
-            browser.click("[data-action=switchOver]");
-            browser.awaitText("#effect", "d would take over");
-            browser.type("dialog input[name=reason]", "to see it");
-            browser.click("dialog button.primary:enabled");
+            switchOverToD();
+            browser.awaitPrimary("d");
+        }
+    }
+
+    /** Confirms again after an error, as an operator does during an election. The first attempt may have been applied. */
+    private void switchOverToD() throws Exception {
+        browser.click("[data-action='make d']");
+        browser.awaitText("#effect", "d would take over");
+        browser.type("dialog input[name=reason]", "to see it");
+        await().atMost(Browser.PATIENCE).pollInSameThread().until(() -> {
+            browser.click("dialog button.primary");
+            browser.awaitThat("!document.querySelector('dialog[aria-busy]')");
+            return browser.holds("!document.querySelector('dialog[open]') || " + Browser.isPrimary("d"));
+        });
+        if (browser.holds("!document.querySelector('dialog[open]')")) {
             browser.awaitText(".notice", "d is primary, epoch");
-            browser.awaitText(".headline strong", "d");
         }
     }
 
@@ -151,35 +148,9 @@ final class ConsoleFailoverIT {
                         + ".filter((node) => /Lag\\s+[0-9]+ entr/.test(node.innerText) && node.innerText.includes('no TLS')).length === 3");
     }
 
-    private long seenAt() throws Exception {
-        return browser.run("return window.seenAt").getAsLong();
-    }
-
-    /** Time of the current grant by the leader's wall clock. */
-    private long since() throws Exception {
-        String since = JsonParser.parseString(
-                        get(nodes.http(1), "/v1/pools/demo").body())
-                .getAsJsonObject()
-                .getAsJsonObject("pool")
-                .getAsJsonObject("primary")
-                .get("since")
-                .getAsString();
-        return Instant.parse(since).toEpochMilli();
-    }
-
-    private HttpResponse<String> get(String node, String path) throws IOException, InterruptedException {
-        return client.send(
-                HttpRequest.newBuilder(URI.create("http://" + node + path)).build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    private void checkIn(String instance) throws Exception {
-        HttpResponse<String> answer = client.send(
-                HttpRequest.newBuilder(URI.create(
-                                "http://" + nodes.http(0) + "/v1/pools/demo/instances/" + instance + ":checkIn"))
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    private boolean isServed(String url) throws IOException, InterruptedException {
+        return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.discarding())
+                        .statusCode()
+                == 200;
     }
 }

@@ -22,7 +22,7 @@ final class ConsoleFigures {
     private static final int POOLS = 100_000;
     private static final int LOADS = 5;
 
-    /** Notes the first frame with rows, and the first with the sorted and counted result, since the navigation began. */
+    /** Notes the start of the scripts, the first frame with rows, and the first with the sorted and counted result. */
     private static final String STOPWATCH = """
             window.times = {};
             const note = (name) => {
@@ -31,6 +31,7 @@ final class ConsoleFigures {
                 requestAnimationFrame(() => setTimeout(() => { times[name] = Math.round(performance.now()); }));
               }
             };
+            addEventListener('DOMContentLoaded', () => { times.scripts = Math.round(performance.now()); });
             new MutationObserver(() => {
               if (document.querySelector('#pools tbody tr')) note('rows');
               if (document.getElementById('summary')?.textContent.includes('of 100,000 pools')) note('sorted');
@@ -42,13 +43,10 @@ final class ConsoleFigures {
         try (Browser browser = Browser.open(folder);
                 TestNode node = ClusterSpec.nodes(1).withJavaOptions("-Xmx1g").startOne(folder)) {
             register(node);
-            browser.devtools(
-                    "Page.addScriptToEvaluateOnNewDocument", "{\"source\": " + Browser.quoted(STOPWATCH) + "}");
             long[] rows = new long[LOADS];
             for (int load = 0; load < LOADS; load++) {
-                browser.go("about:blank");
                 browser.devtools("Network.clearBrowserCache", "{}");
-                browser.go(node.url() + "/#/pools");
+                browser.goWith(STOPWATCH, node.url() + "/#/pools");
                 browser.awaitThat("times.rows && times.sorted");
                 rows[load] = browser.run("return times.rows").getAsLong();
                 System.out.println("FIGURE console.100000-pools.ms " + browser.run("return times"));

@@ -23,6 +23,10 @@ final class ConsoleIT {
 
     private static final String ROWS = "[...document.querySelectorAll('#pools tbody tr')]";
     private static final String HOSTILE = "<img src=x onerror=\"window.hacked=1\">";
+    private static final String SEARCH_NEVER_ENDS = """
+            const real = window.fetch;
+            window.fetch = (url, request) => String(url).includes(':search') ? new Promise(() => {}) : real(url, request);
+            """;
 
     @TempDir
     static Path folder;
@@ -119,6 +123,11 @@ final class ConsoleIT {
         browser.click("#next");
 
         browser.awaitThat(inOrder() + ".join() === 'paged-150'");
+
+        // Until a search has ended, the first pools by name are shown.
+        browser.goWith(SEARCH_NEVER_ENDS, node.url() + "/#/pools");
+        browser.awaitThat(ROWS + ".length === 50 && " + inOrder() + "[0] === 'accounts'");
+        assertThat(browser.text("#summary")).isEqualTo("Searching all pools…");
         browser.go("about:blank");
         for (int number = 100; number <= 150; number++) {
             node.rest().send("DELETE", "/v1/pools/paged-" + number, "");
@@ -164,6 +173,7 @@ final class ConsoleIT {
         browser.awaitThat("window.pauses");
         assertThat(browser.holds("window.pauses[0] <= 400 && window.pauses[5] >= 4_000"))
                 .isTrue();
+        browser.go("about:blank");
         browser.log(); // Drops the error about the missing icon.
     }
 
@@ -181,7 +191,7 @@ final class ConsoleIT {
 
         checkIn("one", "a", "{\"release\": true}");
         checkIn("one", "b", "{}");
-        browser.awaitText(".headline strong", "b");
+        browser.awaitPrimary("b");
         browser.awaitText(".changes", "b is primary, epoch");
         browser.awaitText("#announcements", "b is primary");
 
@@ -195,11 +205,7 @@ final class ConsoleIT {
     @Test
     void countdownsDoNotDependOnTheWallClock() throws Exception {
         node.rest().send("POST", "/v1/pools/counting/instances/a:checkIn", "{}");
-        browser.devtools(
-                "Page.addScriptToEvaluateOnNewDocument",
-                "{\"source\": \"const right = Date.now; Date.now = () => right() + 9e8;\"}");
-        browser.go("about:blank");
-        browser.go(node.url() + "/#/pools/counting");
+        browser.goWith("const right = Date.now; Date.now = () => right() + 9e8;", node.url() + "/#/pools/counting");
 
         browser.awaitText(".lease", "of the lease left");
         assertThat(browser.text(".lease")).containsPattern("1m [2-5]\\ds of the lease left");
@@ -257,7 +263,10 @@ final class ConsoleIT {
                                 "try { document.body.innerHTML = '<b>x</b>'; return 'markup' } catch (e) { return e.name }")
                         .getAsString())
                 .isEqualTo("TypeError");
-        assertThat(browser.log()).singleElement().asString().contains("TrustedHTML");
+        assertThat(await().atMost(Browser.PATIENCE).until(browser::log, lines -> !lines.isEmpty()))
+                .singleElement()
+                .asString()
+                .contains("TrustedHTML");
     }
 
     @Test

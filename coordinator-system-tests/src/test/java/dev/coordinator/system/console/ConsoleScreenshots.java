@@ -126,6 +126,7 @@ final class ConsoleScreenshots {
         nodes.kill(2);
         show("#/cluster", ".cut");
         browser.awaitText(".nodes", "does not respond");
+        assertThat(browser.text(".nodes")).as("version in the jar").doesNotContain("unreleased");
         save("node-down", "dark", 1280, 900, 1);
     }
 
