@@ -261,6 +261,8 @@ final class OverviewTest {
 
     @Test
     void drainDecidesAsCoordctlDoes() {
+        node.leases().checkIn(request("vacant", "a", "h1").setElectable(false).build());
+        node.operations().pause(PauseRequest.newBuilder().setPool("vacant").build());
         for (String pool : List.of("stopping", "unlabeled", "vacant")) {
             checkIn(pool, "a", "h1");
             checkIn(pool, "b", "h2");
@@ -268,8 +270,6 @@ final class OverviewTest {
         cordon("stopping", "drain host=h1");
         node.leases()
                 .checkIn(TestNode.checkIn("unlabeled", "c", 0, 0).setPriority(9).build());
-        node.operations().pause(PauseRequest.newBuilder().setPool("vacant").build());
-        node.leases().checkIn(request("vacant", "a", "h1").setRelease(true).build());
         node.leases().checkIn(request("sick", "a", "h1").setElectable(false).build());
         node.leases().checkIn(request("sick", "b", "h2").setElectable(false).build());
 

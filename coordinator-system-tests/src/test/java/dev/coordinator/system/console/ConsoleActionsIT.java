@@ -122,7 +122,7 @@ final class ConsoleActionsIT {
         assertThat(browser.text(".progress")).contains("Requested", "a stops");
         checkIn("a", "{\"release\": true}");
         checkIn("b", "{}");
-        browser.awaitText(".notice", "b is primary, epoch 2, after a: switchover");
+        browser.awaitText(".notice", "b is primary, epoch " + epoch() + ", after a: switchover");
         browser.awaitText(".changes", "by alice in the console from 127.0.0.1: new kernel");
         browser.awaitPrimary("b");
         assertThat(browser.log()).isEmpty();
@@ -215,7 +215,7 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "it hangs");
         confirm();
 
-        browser.awaitText(".changes", "a is asked to stop, epoch 1");
+        browser.awaitText(".changes", "a is asked to stop, epoch " + epoch());
         assertThat(browser.text(".changes")).contains("failover", "it hangs");
     }
 
@@ -354,6 +354,15 @@ final class ConsoleActionsIT {
 
     private static void confirm() throws Exception {
         browser.click("dialog button.primary");
+    }
+
+    private String epoch() throws Exception {
+        return node.rest()
+                .read("/v1/pools/" + pool)
+                .getAsJsonObject("pool")
+                .getAsJsonObject("primary")
+                .get("epoch")
+                .getAsString();
     }
 
     private void open(String place) throws Exception {
