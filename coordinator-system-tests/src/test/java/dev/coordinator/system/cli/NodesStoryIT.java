@@ -92,7 +92,8 @@ class NodesStoryIT {
     }
 
     private void awaitReachable(int count) {
-        await().atMost(ClusterFixture.PATIENCE).until(() -> reachable().size() == count);
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(reachable()).hasSize(count));
     }
 
     /** Ids of the nodes that respond. */
@@ -118,7 +119,8 @@ class NodesStoryIT {
                 .anyMatch(finding -> finding.get("level").getAsString().equals("problem")
                         && finding.get("check").getAsString().equals("reachability")
                         && finding.get("where").getAsString().equals(down));
-        assertThat(reachable()).hasSize(2).doesNotContain(down);
+        awaitReachable(2);
+        assertThat(reachable()).doesNotContain(down);
     }
 
     private void handsLeadershipOver() throws Exception {
@@ -148,7 +150,7 @@ class NodesStoryIT {
         // Its process needs a moment before it listens; the command waits.
         cli.runOk("cluster", "add", "n3", "--api", nodes.api(node), "--raft", nodes.raft(node), "--timeout", "40s");
 
-        assertThat(reachable()).hasSize(4);
+        awaitReachable(4);
         awaitVoters("n0", "n1", "n2", "n3");
         return node;
     }
@@ -200,7 +202,8 @@ class NodesStoryIT {
         nodes.kill(node);
         awaitVoters("n0", "n1", "n2");
         assertThat(cli.run("cluster", "remove", "n4").status()).isEqualTo(3);
-        assertThat(reachable()).containsExactlyInAnyOrder("n0", "n1", "n2");
+        await().atMost(ClusterFixture.PATIENCE)
+                .untilAsserted(() -> assertThat(reachable()).containsExactlyInAnyOrder("n0", "n1", "n2"));
     }
 
     private void fitsTheTerminal() throws Exception {
