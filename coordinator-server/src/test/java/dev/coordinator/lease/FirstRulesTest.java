@@ -42,7 +42,7 @@ final class FirstRulesTest {
         assertThat(digests).hasSizeGreaterThan(100).isEqualTo(expected);
     }
 
-    /** {@code rules-2.sha256} has the results of the second release, commit 2d42e92b. Never write it again. */
+    /** {@code rules-2.sha256} has the results of release 0.2.0. Never write it again. */
     @Test
     void version2GivesTheSameStatesAsTheSecondRelease() throws IOException {
         assertThat(digestsOfVersion2())
