@@ -5,11 +5,15 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +23,21 @@ public final class WarmupCall {
     private WarmupCall() {}
 
     /** Whether the node has responded in time. */
-    public static boolean checkIn(String host, int port, ChannelCredentials credentials, Duration timeout)
+    public static boolean checkIn(String host, int port, Duration timeout) throws InterruptedException {
+        return checkIn(host, port, InsecureChannelCredentials.create(), timeout);
+    }
+
+    /** The same with mutual TLS. */
+    public static boolean checkIn(String host, int port, Path authority, Path certificate, Path key, Duration timeout)
+            throws IOException, InterruptedException {
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+                .trustManager(authority.toFile())
+                .keyManager(certificate.toFile(), key.toFile())
+                .build();
+        return checkIn(host, port, tls, timeout);
+    }
+
+    private static boolean checkIn(String host, int port, ChannelCredentials credentials, Duration timeout)
             throws InterruptedException {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(host, port, credentials).build();

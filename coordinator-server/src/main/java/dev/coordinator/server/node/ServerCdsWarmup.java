@@ -1,9 +1,6 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.WarmupCall;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -69,16 +66,10 @@ final class ServerCdsWarmup {
             configurations.add(configuration.toString());
         }
         configurations.forEach(ServerCdsWarmup::start);
-        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
-                .trustManager(folder.resolve("ca.crt").toFile())
-                .keyManager(
-                        folder.resolve("node.crt").toFile(),
-                        folder.resolve("node.key").toFile())
-                .build();
         long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int node = 0; node < NODES; node++) {
             while (!(node == SECURED_NODE
-                    ? WarmupCall.checkIn(HOST, api.get(node), tls, ATTEMPT_TIMEOUT)
+                    ? answersWithTls(api.get(node), folder)
                     : answers(http.get(node), api.get(node)))) {
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("no answer from node " + node + " within " + TIMEOUT);
@@ -111,6 +102,16 @@ final class ServerCdsWarmup {
         }
     }
 
+    private static boolean answersWithTls(int api, Path folder) throws IOException, InterruptedException {
+        return WarmupCall.checkIn(
+                HOST,
+                api,
+                folder.resolve("ca.crt"),
+                folder.resolve("node.crt"),
+                folder.resolve("node.key"),
+                ATTEMPT_TIMEOUT);
+    }
+
     private static boolean answers(int http, int api) throws InterruptedException {
         try {
             URL url = new URL("http://" + HOST + ":" + http + "/v1/pools/training/instances/a:checkIn");
@@ -119,7 +120,7 @@ final class ServerCdsWarmup {
             request.setReadTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
             request.setRequestMethod("POST");
             return request.getResponseCode() == HttpURLConnection.HTTP_OK
-                    && WarmupCall.checkIn(HOST, api, InsecureChannelCredentials.create(), ATTEMPT_TIMEOUT);
+                    && WarmupCall.checkIn(HOST, api, ATTEMPT_TIMEOUT);
         } catch (IOException notYet) {
             return false;
         }
