@@ -46,7 +46,7 @@ async function work(pool, lease) {
   const writer = write(pool, lease);
   for (let now = process.hrtime.bigint(); !lease.mustStop(); now = process.hrtime.bigint()) {
     record(pool, lease, 'held', now);
-    await sleep(20);
+    await sleep(pool === pools[0] ? 200 : 20);
   }
   record(pool, lease, 'ended');
   await writer;

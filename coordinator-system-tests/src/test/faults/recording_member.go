@@ -41,9 +41,13 @@ func (r *recorder) work(ctx context.Context, epoch uint64) error {
 		r.write(ctx, epoch)
 		close(done)
 	}()
+	pause := 200 * time.Millisecond
+	if r.writes {
+		pause = 20 * time.Millisecond
+	}
 	for now := monotonic(); ctx.Err() == nil; now = monotonic() {
 		r.record(now, epoch, "held")
-		time.Sleep(20 * time.Millisecond)
+		time.Sleep(pause)
 	}
 	r.record(monotonic(), epoch, "ended")
 	<-done

@@ -39,7 +39,7 @@ def work(pool: str, lease: Lease) -> None:
     now = time.monotonic_ns()
     while not lease.must_stop():
         record(now, pool, lease, "held")
-        time.sleep(0.02)
+        time.sleep(0.02 if pool in NUMBERS else 0.2)
         now = time.monotonic_ns()
     record(time.monotonic_ns(), pool, lease, "ended")
     writer.join()

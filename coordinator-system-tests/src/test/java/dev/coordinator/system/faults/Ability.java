@@ -1,5 +1,8 @@
 package dev.coordinator.system.faults;
 
+import java.nio.file.StandardCopyOption;
+import java.util.EnumMap;
+import java.util.Map;
 import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.system.harness.NetworkNamespace;
 import dev.coordinator.testing.InstalledTools;
@@ -26,21 +29,36 @@ enum Ability {
     /** The programs of a run in other languages. */
     static final Path SOURCES = Path.of("src", "test", "faults").toAbsolutePath();
 
-    /** Returns those of the wanted abilities that this machine has, and builds their programs into a folder. */
-    static Set<Ability> prepare(Set<Ability> wanted, Path folder) throws IOException, InterruptedException {
+    /** What all runs share: the programs that were built from them. */
+    static final Path PROGRAMS = Path.of("target", "faults", "programs").toAbsolutePath();
+
+    private static final Map<Ability, Boolean> PRESENT = new EnumMap<>(Ability.class);
+
+    /** Returns those of the wanted abilities that this machine has, and builds their programs once. */
+    static synchronized Set<Ability> prepare(Set<Ability> wanted) throws IOException, InterruptedException {
         Set<Ability> present = EnumSet.noneOf(Ability.class);
         for (Ability ability : wanted) {
-            try {
-                ability.prepare(folder);
+            if (!PRESENT.containsKey(ability)) {
+                PRESENT.put(ability, ability.isPresent());
+            }
+            if (PRESENT.getOrDefault(ability, false)) {
                 present.add(ability);
-            } catch (TestAbortedException missing) {
-                System.out.println("FAULTS without " + ability + ": " + missing.getMessage());
             }
         }
         if (!present.contains(NETWORK)) {
             present.remove(DISKS);
         }
         return present;
+    }
+
+    private boolean isPresent() throws IOException, InterruptedException {
+        try {
+            prepare(Files.createDirectories(PROGRAMS));
+            return true;
+        } catch (TestAbortedException missing) {
+            System.out.println("FAULTS without " + this + ": " + missing.getMessage());
+            return false;
+        }
     }
 
     private void prepare(Path folder) throws IOException, InterruptedException {
@@ -55,7 +73,7 @@ enum Ability {
             }
             case CLOCKS -> {
                 InstalledTools.require("gcc");
-                Files.copy(SOURCES.resolve("clock/skewed_clock.c"), folder.resolve("skewed_clock.c"));
+                Files.copy(SOURCES.resolve("clock/skewed_clock.c"), folder.resolve("skewed_clock.c"), StandardCopyOption.REPLACE_EXISTING);
                 tryScript(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
             }
             case PYTHON -> InstalledTools.require("python3");

@@ -26,9 +26,10 @@ final class DiskFaults {
         int logged = process.output().length();
         stage.disks.get(victim).fill();
         return () -> {
-            Threads.waitFor(
-                    "a write that fails",
-                    () -> !process.isAlive() || process.output().indexOf("No space left", logged) >= 0);
+            Threads.awaiting("a write that fails").pollInterval(Duration.ofMillis(500)).until(() -> {
+                stage.disks.get(victim).fill(); // The node may have deleted a snapshot.
+                return !process.isAlive() || process.output().indexOf("No space left", logged) >= 0;
+            });
             stage.disks.get(victim).free();
         };
     }
@@ -58,19 +59,25 @@ final class DiskFaults {
 
     static AutoCloseable damage(Stage stage) throws IOException, InterruptedException {
         int victim = stage.leader();
+        // RocksDB begins a new file after a snapshot. Damage in its last write would be that of a power cut.
+        Threads.waitFor("a log with many writes", () -> longestLog(stage, victim).toFile().length() > 4_096);
         NodeFaults.kill(stage, List.of(victim));
-        try (Stream<Path> files = Files.list(stage.data(victim).resolve("log"))) {
-            Path log = files.filter(file -> file.toString().endsWith(".log"))
+        Path log = longestLog(stage, victim);
+        byte[] bytes = Files.readAllBytes(log);
+        int from = stage.random.nextInt(bytes.length / 2);
+        for (int i = from; i < from + 16; i++) {
+            bytes[i] = (byte) ~bytes[i];
+        }
+        Files.write(log, bytes);
+        return () -> replaceAfterRefusal(stage, victim);
+    }
+
+    private static Path longestLog(Stage stage, int node) throws IOException {
+        try (Stream<Path> files = Files.list(stage.data(node).resolve("log"))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
-            byte[] bytes = Files.readAllBytes(log);
-            int from = stage.random.nextInt(bytes.length / 2);
-            for (int i = from; i < from + 16; i++) {
-                bytes[i] = (byte) ~bytes[i];
-            }
-            Files.write(log, bytes);
         }
-        return () -> replaceAfterRefusal(stage, victim);
     }
 
     static AutoCloseable wipe(Stage stage) throws IOException, InterruptedException {

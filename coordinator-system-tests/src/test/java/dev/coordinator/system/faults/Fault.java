@@ -33,6 +33,8 @@ enum Fault {
     MUTE_LEADER(Kind.NETWORK, 2, NetworkFaults::muteLeader, Ability.NETWORK),
     /** Two halves that both reach one more node. */
     BRIDGE(Kind.NETWORK, 2, NetworkFaults::bridge, Ability.NETWORK),
+    /** Only with five nodes: each reaches its two neighbours, and so another majority. */
+    RING(Kind.NETWORK, 2, NetworkFaults::ring, Ability.NETWORK),
     /** Grey failure: the leader's small packets arrive, and its larger ones don't. */
     GREY_LEADER(Kind.NETWORK, 2, NetworkFaults::loseLargePackets, Ability.NETWORK),
     /** The links of the leader lose 10 to 40 % of their packets. */
@@ -112,5 +114,9 @@ enum Fault {
         this.seconds = seconds;
         this.injector = injector;
         this.needs = Set.of(needs);
+    }
+
+    boolean needsDebugger() {
+        return this == SLOW_DISK || this == HUNG_DISK || this == BLOCKED_APPLY_THREAD;
     }
 }

@@ -2,38 +2,90 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Test;
 
 /** The long runs of the profile {@code faults}; {@code docs/operate/reliability.md} lists their options. */
 final class FaultCampaign {
 
     private static final String RUN = System.getProperty("faults.run", "seeded");
     private static final long FIRST_SEED = Long.getLong("faults.seed", 1);
+    private static final int PARALLEL = Integer.getInteger("faults.parallel", 1);
+    private static final boolean RESUMES = Boolean.getBoolean("faults.resume");
 
-    @TestFactory
-    Stream<DynamicTest> noViolation() {
+    /** No run begins later. */
+    private static final Duration LAST_START = Duration.ofMinutes(Integer.getInteger("faults.minutes", 100_000));
+
+    /** The start of a run needs most of two processors for this long. */
+    private static final Duration STAGGER = Duration.ofSeconds(15);
+
+    private final List<FaultRun> passed = new CopyOnWriteArrayList<>();
+    private final List<String> failed = new CopyOnWriteArrayList<>();
+
+    @Test
+    void noViolation() throws IOException, InterruptedException {
+        assertThat(PARALLEL).as("-Dfaults.parallel").isPositive();
         List<Plan> plans = plans();
-        List<DynamicTest> tests = new ArrayList<>();
+        long began = System.nanoTime();
+        long nextStart = began;
+        Semaphore places = new Semaphore(PARALLEL);
         for (Plan plan : plans) {
             String name = (RUN.contains("=") ? "plan" : RUN) + "-" + plan.seed();
-            tests.add(DynamicTest.dynamicTest(name, () -> {
-                FaultRun run = FaultRun.of(name, plan);
-                assertThat(run.violated()).as("%s", run).isEmpty();
-            }));
+            Optional<FaultRun> earlier = RESUMES ? FaultRun.passedEarlier(name, plan) : Optional.empty();
+            earlier.ifPresent(passed::add);
+            if (earlier.isPresent() || System.nanoTime() - began > LAST_START.toNanos()) {
+                continue;
+            }
+            places.acquire();
+            Threads.pause(Duration.ofNanos(nextStart - System.nanoTime()));
+            nextStart = System.nanoTime() + STAGGER.toNanos();
+            Threads.start(name, () -> {
+                try {
+                    run(name, plan);
+                } finally {
+                    places.release();
+                }
+            });
         }
-        return tests.stream();
+        places.acquire(PARALLEL);
+
+        System.out.printf(
+                "FAULTS %d of %d runs passed, with %d s of faults in all; failed: %s; after %d s%n",
+                passed.size(),
+                plans.size(),
+                passed.stream().mapToLong(FaultRun::secondsOfFaults).sum(),
+                failed,
+                Duration.ofNanos(System.nanoTime() - began).toSeconds());
+        assertThat(failed).as("failed runs, in target/faults").isEmpty();
+        assertThat(passed).as("passed runs").isNotEmpty();
+    }
+
+    private void run(String name, Plan plan) {
+        try {
+            FaultRun run = FaultRun.of(name, plan);
+            if (run.violated().isEmpty()) {
+                passed.add(run);
+                return;
+            }
+            run.evidence().forEach(line -> System.out.println("FAULTS " + name + " " + line));
+        } catch (IOException | InterruptedException | RuntimeException | AssertionError broken) {
+            System.out.println("FAULTS " + name + " could not run: " + broken);
+        }
+        failed.add(name);
     }
 
     private static List<Plan> plans() {
         return switch (RUN) {
             case "seeded" ->
                 LongStream.range(FIRST_SEED, FIRST_SEED + count(100))
-                        .mapToObj(seed -> Plan.seeded(seed, seconds(100)))
+                        .mapToObj(seed -> Plan.seeded(seed, seconds(Plan.SECONDS)))
                         .toList();
             case "upgrade" ->
                 plans("nodes=3 TLS UPGRADE ROLLING_RESTART:1 DELAY+ROLLING_DOWNGRADE:1 ROLLING_RESTART:1"
@@ -41,11 +93,12 @@ final class FaultCampaign {
             case "overload" -> plans("nodes=3 OVERLOAD:" + seconds(600));
             case "recovery" ->
                 plans(
-                        "nodes=3 MEASURED" + " KILL_LEADER:1 FREEZE_LEADER:1".repeat(count(100)),
-                        "nodes=5 MEASURED" + " SILENT_MINORITY:1".repeat(count(100)));
+                        "nodes=3 MEASURED" + " KILL_LEADER:0".repeat(count(100)),
+                        "nodes=5 MEASURED" + " SILENT_MINORITY:0".repeat(count(100)),
+                        "nodes=3 MEASURED" + " FREEZE_LEADER:0".repeat(count(100)));
             case "sites" ->
-                plans("nodes=3 MEASURED THREE_SITES LEADER_AT_EACH_NODE:" + seconds(20)
-                        + " SILENT_MINORITY:1".repeat(count(20)));
+                plans("nodes=3 MEASURED THREE_SITES LEADER_AT_EACH_NODE:" + seconds(15)
+                        + " SILENT_MINORITY:0".repeat(count(20)));
             default -> List.of(Plan.parse(RUN));
         };
     }

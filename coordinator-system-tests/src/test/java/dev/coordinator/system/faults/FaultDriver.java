@@ -1,5 +1,6 @@
 package dev.coordinator.system.faults;
 
+import com.google.common.base.Stopwatch;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
@@ -53,16 +54,20 @@ public final class FaultDriver {
         History history = new History();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> record(history, failure));
         List<String> notes = new ArrayList<>();
+        Stopwatch ofFaults = Stopwatch.createUnstarted();
         try {
             Stage stage = new Stage(folder, release, plan, abilities, history, notes);
             stage.awaitStart();
             for (Plan.Step step : plan.steps()) {
+                ofFaults.start();
                 run(stage, step);
+                ofFaults.stop();
             }
             stage.finish();
         } catch (Exception | AssertionError failure) {
             record(history, failure);
         }
+        Duration processor = processorTime();
         killChildren();
         Map<Property, List<String>> violations = Property.violations(history);
         if (!violations.isEmpty()) {
@@ -71,10 +76,12 @@ public final class FaultDriver {
                     history.all(Event.class).stream().map(Event::toString).toList());
         }
         List<String> report = new ArrayList<>();
-        report.add("%s after %d s; longest silence %d ms; %s; with %s; plan: %s"
+        report.add("%s in %d s of faults; %d s in all, %d s of processor time; longest silence %d ms; %s; with %s; plan: %s"
                 .formatted(
                         violations.isEmpty() ? "no violation" : "violated " + violations.keySet(),
+                        ofFaults.elapsed().toSeconds(),
                         Duration.ofNanos(System.nanoTime() - began).toSeconds(),
+                        processor.toSeconds(),
                         Availability.longestSilences(history).values().stream()
                                 .flatMap(List::stream)
                                 .mapToLong(Duration::toMillis)
@@ -115,6 +122,21 @@ public final class FaultDriver {
         for (AutoCloseable fault : afterRecovery) {
             fault.close();
         }
+    }
+
+    /** Of this process and all that it has started. */
+    private static Duration processorTime() throws IOException {
+        String status = Files.readString(Path.of("/proc/self/stat"));
+        // Fields 14 to 17 are the times of this process and of its ended children, in hundredths of a second.
+        long ticks = Stream.of(status.substring(status.lastIndexOf(')') + 2).split(" ", -1))
+                .skip(11)
+                .limit(4)
+                .mapToLong(Long::parseLong)
+                .sum();
+        return ProcessHandle.current()
+                .descendants()
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .reduce(Duration.ofMillis(10 * ticks), Duration::plus);
     }
 
     /** Describes sorted times. With fewer than 100, the p99 is the maximum. */

@@ -1,5 +1,7 @@
 package dev.coordinator.system.faults;
 
+import java.util.regex.Pattern;
+import java.util.Optional;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,6 +32,10 @@ record FaultRun(Path folder, List<String> report) {
     /** Abilities that a run leaves unused, for example to see what runs without root. */
     private static final String WITHOUT = System.getProperty("faults.without", "");
 
+    private static final Path RUNS = Path.of("target", "faults").toAbsolutePath();
+
+    private static final Pattern SECONDS_OF_FAULTS = Pattern.compile("(\\d+) s of faults");
+
     static FaultRun of(String name, Plan plan) throws IOException, InterruptedException {
         return of(name, plan, ServerProcess.THIS_RELEASE);
     }
@@ -37,13 +43,9 @@ record FaultRun(Path folder, List<String> report) {
     /** Runs the plan with the nodes of a release, and prints the report without the evidence of violations. */
     static FaultRun of(String name, Plan wanted, Path release) throws IOException, InterruptedException {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "only Linux has the clock that all clients share");
-        Path runs = Files.createDirectories(Path.of("target", "faults").toAbsolutePath());
-        Shell.run(runs, "rm -rf '" + name + "'");
-        Path folder = Files.createDirectory(runs.resolve(name));
-        Set<Ability> useful = EnumSet.allOf(Ability.class);
-        useful.removeIf(ability -> WITHOUT.contains(ability.name())
-                || ((ability == Ability.DISKS || ability == Ability.CLOCKS) && !wanted.needs(ability)));
-        Set<Ability> abilities = Ability.prepare(useful, folder);
+        Shell.run(Files.createDirectories(RUNS), "rm -rf '" + name + "'");
+        Path folder = Files.createDirectory(RUNS.resolve(name));
+        Set<Ability> abilities = abilitiesFor(wanted);
         Plan plan = wanted.within(abilities);
         assumeFalse(plan.steps().isEmpty(), "this machine can make none of the faults");
         assumeTrue(abilities.contains(Ability.NETWORK) || !plan.has(Plan.Option.THREE_SITES), "sites need root");
@@ -60,10 +62,30 @@ record FaultRun(Path folder, List<String> report) {
         }
         FaultRun run = new FaultRun(folder, Files.readAllLines(report));
         run.report.stream()
-                .filter(line -> Stream.of(Property.values()).noneMatch(property -> isEvidence(line, property)))
+                .filter(line -> !run.evidence().contains(line))
                 .forEach(line -> System.out.println("FAULTS " + name + " " + line));
-        Shell.run(folder, "rm -f member" + (run.violated().isEmpty() ? "; rm -rf n? copy" : ""));
+        if (run.violated().isEmpty()) {
+            Shell.run(folder, "rm -rf n? copy");
+        }
         return run;
+    }
+
+    /** The last run of this name, if it had this plan and no violation. */
+    static Optional<FaultRun> passedEarlier(String name, Plan wanted) throws IOException, InterruptedException {
+        Path report = RUNS.resolve(name).resolve(FaultDriver.REPORT);
+        if (!Files.exists(report)) {
+            return Optional.empty();
+        }
+        String ending = "plan: " + wanted.within(abilitiesFor(wanted));
+        return Optional.of(new FaultRun(RUNS.resolve(name), Files.readAllLines(report)))
+                .filter(run -> run.violated().isEmpty() && run.report.stream().anyMatch(line -> line.endsWith(ending)));
+    }
+
+    private static Set<Ability> abilitiesFor(Plan plan) throws IOException, InterruptedException {
+        Set<Ability> useful = EnumSet.allOf(Ability.class);
+        useful.removeIf(ability -> WITHOUT.contains(ability.name())
+                || ((ability == Ability.DISKS || ability == Ability.CLOCKS) && !plan.needs(ability)));
+        return Ability.prepare(useful);
     }
 
     private static void drive(List<String> command, Path log, Plan plan) throws IOException, InterruptedException {
@@ -92,6 +114,9 @@ record FaultRun(Path folder, List<String> report) {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
+                "-Dio.netty.leakDetection.level=disabled",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode"));
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
@@ -102,6 +127,21 @@ record FaultRun(Path folder, List<String> report) {
         return Stream.of(Property.values())
                 .filter(property -> report.stream().anyMatch(line -> isEvidence(line, property)))
                 .toList();
+    }
+
+    List<String> evidence() {
+        return report.stream()
+                .filter(line -> Stream.of(Property.values()).anyMatch(property -> isEvidence(line, property)))
+                .toList();
+    }
+
+    /** From the beginning of the first step until the cluster had recovered from the last one. */
+    long secondsOfFaults() {
+        return SECONDS_OF_FAULTS
+                .matcher(report.get(0))
+                .results()
+                .mapToLong(found -> Long.parseLong(found.group(1)))
+                .sum();
     }
 
     private static boolean isEvidence(String line, Property property) {

@@ -1,5 +1,7 @@
 package dev.coordinator.system.faults;
 
+import dev.coordinator.system.faults.check.Property;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -30,15 +32,17 @@ final class FaultsIT {
     @Test
     void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
         List<PlantedDefect> defects = List.of(PlantedDefect.values());
+        Path release = PlantedDefect.install(defects, folder);
+        List<Property> missed =
+                new ArrayList<>(defects.stream().map(defect -> defect.breaks).toList());
 
-        FaultRun run = FaultRun.of(
-                "planted",
-                Plan.parse("seed=2 nodes=3 ISOLATE_LEADER:2 FREEZE_LEADER:2"),
-                PlantedDefect.install(defects, folder));
+        // A defect shows only if a request meets it, and a loaded machine sends few.
+        for (int turn = 0; turn < 3 && !missed.isEmpty(); turn++) {
+            Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn));
+            missed.removeAll(FaultRun.of("planted", plan, release).violated());
+        }
 
-        assertThat(run.violated())
-                .as("%s", run)
-                .containsAll(defects.stream().map(defect -> defect.breaks).toList());
+        assertThat(missed).as("properties whose defect was not found").isEmpty();
     }
 
     private static void passes(String name, String plan) throws Exception {

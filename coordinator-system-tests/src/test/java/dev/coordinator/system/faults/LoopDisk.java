@@ -29,6 +29,7 @@ final class LoopDisk {
         Shell.run(folder, "sync -f mounted");
     }
 
+    /** May be repeated, if space has become free. */
     void fill() throws IOException, InterruptedException {
         Shell.run(mounted, "! fallocate -l 1G ballast");
         assertThat(Files.size(mounted.resolve("ballast")))

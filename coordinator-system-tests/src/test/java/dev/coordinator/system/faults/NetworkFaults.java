@@ -1,5 +1,6 @@
 package dev.coordinator.system.faults;
 
+import java.util.HashSet;
 import dev.coordinator.system.faults.Network.Link;
 import dev.coordinator.system.faults.check.Event.ClientFault;
 import java.io.IOException;
@@ -89,6 +90,17 @@ final class NetworkFaults {
         int half = order.size() / 2;
         stage.impairWithoutOutage(order.subList(0, 2 * half));
         return cut(stage, Link.between(order.subList(0, half), order.subList(half, 2 * half)));
+    }
+
+    /** Any node may lead, and then only it and its neighbours serve. The check of leases still applies. */
+    static AutoCloseable ring(Stage stage) throws IOException, InterruptedException {
+        List<Integer> order = stage.leaderFirst();
+        Set<Link> links = new HashSet<>();
+        for (int i = 0; i < order.size(); i++) {
+            links.addAll(Link.between(Set.of(order.get(i)), Set.of(order.get((i + 2) % order.size()))));
+        }
+        stage.impair(stage.all);
+        return cut(stage, links);
     }
 
     private static AutoCloseable cut(Stage stage, Set<Link> links) throws IOException, InterruptedException {

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  */
 record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
 
+    /** Length of a seeded plan by default. A hundred of them last three hours. */
+    static final int SECONDS = 110;
+
     private static final Pattern SHAPE = Pattern.compile("seed=(\\d+) nodes=([35])\\s+(.+)", Pattern.DOTALL);
 
     enum Option {
@@ -27,7 +30,7 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
         UPGRADE,
         /** Round trips of 30 ms between the first two nodes, and of 80 ms to the third. */
         THREE_SITES,
-        /** Probes check in every 10 ms, and nodes take snapshots as rarely as by default. */
+        /** Probes repeat a failed check-in after 10 ms, and nodes take snapshots as rarely as by default. */
         MEASURED
     }
 
@@ -79,7 +82,7 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
         Set<Option> options = random.nextBoolean() ? Set.of(Option.TLS) : Set.of();
         List<Step> steps = new ArrayList<>();
         for (int left = seconds; left > 0; left -= steps.get(steps.size() - 1).estimatedSeconds()) {
-            steps.add(drawStep(random, options));
+            steps.add(drawStep(random, nodes, options));
         }
         return new Plan(seed, nodes, options, steps);
     }
@@ -89,7 +92,7 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
         return new Random(new SplittableRandom(seed).nextLong());
     }
 
-    private static Step drawStep(Random random, Set<Option> options) {
+    private static Step drawStep(Random random, int nodes, Set<Option> options) {
         List<Kind> kinds = new ArrayList<>();
         if (random.nextBoolean()) {
             kinds.add(Kind.BACKGROUND);
@@ -109,6 +112,7 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
             List<Fault> choice = Stream.of(Fault.values())
                     .filter(fault -> fault.kind == kind)
                     .filter(fault -> fault != Fault.CERTIFICATE_RELOAD || options.contains(Option.TLS))
+                    .filter(fault -> fault != Fault.RING || nodes == 5)
                     .toList();
             faults.add(choice.get(random.nextInt(choice.size())));
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.system.faults;
 
+import static org.assertj.core.api.Assertions.tuple;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,19 +13,19 @@ import org.junit.jupiter.api.Test;
 final class PlanTest {
 
     private static final List<Plan> CAMPAIGN = LongStream.rangeClosed(1, 100)
-            .mapToObj(seed -> Plan.seeded(seed, 100))
+            .mapToObj(seed -> Plan.seeded(seed, Plan.SECONDS))
             .toList();
 
     @Test
     void seedAndTextRepeatAPlan() {
         for (Plan plan : CAMPAIGN) {
-            assertThat(Plan.seeded(plan.seed(), 100)).isEqualTo(plan);
+            assertThat(Plan.seeded(plan.seed(), Plan.SECONDS)).isEqualTo(plan);
             assertThat(Plan.parse(plan.toString())).isEqualTo(plan);
         }
     }
 
     @Test
-    void campaignHasEveryFaultAndBothSizesOfClusters() {
+    void campaignHasEveryFaultAndBothSizesOfClustersWithAndWithoutTls() {
         assertThat(CAMPAIGN.stream()
                         .flatMap(plan -> plan.steps().stream())
                         .flatMap(step -> step.faults().stream())
@@ -32,7 +33,9 @@ final class PlanTest {
                 .isEqualTo(Stream.of(Fault.values())
                         .filter(fault -> fault.kind != Fault.Kind.ON_REQUEST)
                         .collect(toSet()));
-        assertThat(CAMPAIGN).extracting(Plan::nodes).contains(3, 5);
+        assertThat(CAMPAIGN)
+                .extracting(Plan::nodes, plan -> plan.has(Plan.Option.TLS))
+                .contains(tuple(3, false), tuple(3, true), tuple(5, false), tuple(5, true));
     }
 
     @Test

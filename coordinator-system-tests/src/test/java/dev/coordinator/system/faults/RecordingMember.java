@@ -61,7 +61,7 @@ public final class RecordingMember {
                 CompletableFuture.runAsync(() -> write(epoch), task -> Threads.start("writer", task));
         for (long now = System.nanoTime(); isPrimary(epoch); now = System.nanoTime()) {
             print(now, epoch, "held");
-            Threads.pause(Duration.ofMillis(20));
+            Threads.pause(Duration.ofMillis(writes ? 20 : 200));
         }
         print(System.nanoTime(), epoch, "ended");
         isWorking = false;

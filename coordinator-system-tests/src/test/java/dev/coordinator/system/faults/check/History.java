@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 public final class History {
 
     private final List<Event> events = new ArrayList<>();
+    private final Map<Class<?>, List<Event>> byKind = new HashMap<>(Map.of(Event.class, events));
 
     /**
      * Time in which an instance was certain to be primary. It is empty if the response came after the lease had ended.
@@ -30,11 +31,12 @@ public final class History {
 
     public synchronized History add(Event event) {
         events.add(event);
+        byKind.computeIfAbsent(event.getClass(), kind -> new ArrayList<>()).add(event);
         return this;
     }
 
     public synchronized <T extends Event> List<T> all(Class<T> kind) {
-        return events.stream().filter(kind::isInstance).map(kind::cast).toList();
+        return byKind.getOrDefault(kind, List.of()).stream().map(kind::cast).toList();
     }
 
     List<CheckIn> answers() {
