@@ -1,15 +1,15 @@
 package dev.coordinator.system.faults;
 
-import java.nio.file.StandardCopyOption;
-import java.util.EnumMap;
-import java.util.Map;
 import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.system.harness.NetworkNamespace;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Assumptions;
 import org.opentest4j.TestAbortedException;
@@ -73,7 +73,10 @@ enum Ability {
             }
             case CLOCKS -> {
                 InstalledTools.require("gcc");
-                Files.copy(SOURCES.resolve("clock/skewed_clock.c"), folder.resolve("skewed_clock.c"), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(
+                        SOURCES.resolve("clock/skewed_clock.c"),
+                        folder.resolve("skewed_clock.c"),
+                        StandardCopyOption.REPLACE_EXISTING);
                 tryScript(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
             }
             case PYTHON -> InstalledTools.require("python3");

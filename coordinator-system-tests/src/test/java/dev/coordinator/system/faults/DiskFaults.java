@@ -26,10 +26,12 @@ final class DiskFaults {
         int logged = process.output().length();
         stage.disks.get(victim).fill();
         return () -> {
-            Threads.awaiting("a write that fails").pollInterval(Duration.ofMillis(500)).until(() -> {
-                stage.disks.get(victim).fill(); // The node may have deleted a snapshot.
-                return !process.isAlive() || process.output().indexOf("No space left", logged) >= 0;
-            });
+            Threads.awaiting("a write that fails")
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> {
+                        stage.disks.get(victim).fill(); // The node may have deleted a snapshot.
+                        return !process.isAlive() || process.output().indexOf("No space left", logged) >= 0;
+                    });
             stage.disks.get(victim).free();
         };
     }
@@ -60,7 +62,9 @@ final class DiskFaults {
     static AutoCloseable damage(Stage stage) throws IOException, InterruptedException {
         int victim = stage.leader();
         // RocksDB begins a new file after a snapshot. Damage in its last write would be that of a power cut.
-        Threads.waitFor("a log with many writes", () -> longestLog(stage, victim).toFile().length() > 4_096);
+        Threads.waitFor(
+                "a log with many writes",
+                () -> longestLog(stage, victim).toFile().length() > 4_096);
         NodeFaults.kill(stage, List.of(victim));
         Path log = longestLog(stage, victim);
         byte[] bytes = Files.readAllBytes(log);

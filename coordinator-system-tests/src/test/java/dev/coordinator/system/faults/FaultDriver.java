@@ -1,9 +1,9 @@
 package dev.coordinator.system.faults;
 
-import com.google.common.base.Stopwatch;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.base.Throwables;
 import dev.coordinator.system.faults.Fault.Kind;
 import dev.coordinator.system.faults.check.Availability;
@@ -76,22 +76,23 @@ public final class FaultDriver {
                     history.all(Event.class).stream().map(Event::toString).toList());
         }
         List<String> report = new ArrayList<>();
-        report.add("%s in %d s of faults; %d s in all, %d s of processor time; longest silence %d ms; %s; with %s; plan: %s"
-                .formatted(
-                        violations.isEmpty() ? "no violation" : "violated " + violations.keySet(),
-                        ofFaults.elapsed().toSeconds(),
-                        Duration.ofNanos(System.nanoTime() - began).toSeconds(),
-                        processor.toSeconds(),
-                        Availability.longestSilences(history).values().stream()
-                                .flatMap(List::stream)
-                                .mapToLong(Duration::toMillis)
-                                .max()
-                                .orElse(0),
-                        Coverage.counts(history).entrySet().stream()
-                                .map(count -> count.getValue() + " " + count.getKey())
-                                .collect(joining(", ")),
-                        abilities.stream().sorted().toList(),
-                        plan));
+        report.add(
+                "%s in %d s of faults; %d s in all, %d s of processor time; longest silence %d ms; %s; with %s; plan: %s"
+                        .formatted(
+                                violations.isEmpty() ? "no violation" : "violated " + violations.keySet(),
+                                ofFaults.elapsed().toSeconds(),
+                                Duration.ofNanos(System.nanoTime() - began).toSeconds(),
+                                processor.toSeconds(),
+                                Availability.longestSilences(history).values().stream()
+                                        .flatMap(List::stream)
+                                        .mapToLong(Duration::toMillis)
+                                        .max()
+                                        .orElse(0),
+                                Coverage.counts(history).entrySet().stream()
+                                        .map(count -> count.getValue() + " " + count.getKey())
+                                        .collect(joining(", ")),
+                                abilities.stream().sorted().toList(),
+                                plan));
         report.addAll(notes);
         if (plan.has(Plan.Option.MEASURED)) {
             Availability.longestSilences(history)

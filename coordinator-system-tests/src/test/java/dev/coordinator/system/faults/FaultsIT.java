@@ -1,10 +1,10 @@
 package dev.coordinator.system.faults;
 
-import dev.coordinator.system.faults.check.Property;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.system.faults.check.Property;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

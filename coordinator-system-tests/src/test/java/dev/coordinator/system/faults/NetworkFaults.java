@@ -1,6 +1,5 @@
 package dev.coordinator.system.faults;
 
-import java.util.HashSet;
 import dev.coordinator.system.faults.Network.Link;
 import dev.coordinator.system.faults.check.Event.ClientFault;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,6 +2,8 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.system.faults.check.LeaseChecks;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.v1.CheckInRequest;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -62,11 +63,7 @@ final class NodeFaults {
         for (int node : victims) {
             frozen.add(freeze(stage.nodes.process(node).handle()));
         }
-        return () -> {
-            for (AutoCloseable each : frozen) {
-                each.close();
-            }
-        };
+        return closingAll(frozen);
     }
 
     /** A process that an earlier fault has ended stays as it is. */
@@ -96,22 +93,33 @@ final class NodeFaults {
         };
     }
 
-    /** The node must continue to serve. */
+    /** Of all nodes, because only the leader logs grants. They must continue to serve. */
     static AutoCloseable blockOutput(Stage stage) {
-        int victim = stage.leader();
-        AutoCloseable blocked = stage.patients.get(victim).blockOutput();
+        List<AutoCloseable> blocked =
+                stage.patients.stream().map(SickNode::blockOutput).toList();
         Threads.waitFor("a full pipe", () -> {
+            int leader = stage.leader();
+            List<ListenableFuture<?>> grants = new ArrayList<>();
             for (int i = 0; i < SickNode.GRANTS_TO_FILL_A_PIPE / 10; i++) {
-                Future<?> unused = LeaseServiceGrpc.newFutureStub(stage.nodes.rawChannel(victim))
+                grants.add(LeaseServiceGrpc.newFutureStub(stage.nodes.rawChannel(leader))
                         .withDeadlineAfter(10, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.newBuilder()
                                 .setPool("p".repeat(230) + System.nanoTime())
                                 .setInstanceId("a")
-                                .build());
+                                .build()));
             }
-            return stage.nodes.process(victim).pipe().available() >= FULL_PIPE_BYTES;
+            Futures.successfulAsList(grants).get();
+            return stage.nodes.process(leader).pipe().available() >= FULL_PIPE_BYTES;
         });
-        return blocked;
+        return closingAll(blocked);
+    }
+
+    private static AutoCloseable closingAll(List<AutoCloseable> parts) {
+        return () -> {
+            for (AutoCloseable each : parts) {
+                each.close();
+            }
+        };
     }
 
     static AutoCloseable jumpClocks(Stage stage) {

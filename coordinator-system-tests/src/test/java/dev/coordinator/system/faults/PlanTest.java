@@ -1,8 +1,8 @@
 package dev.coordinator.system.faults;
 
-import static org.assertj.core.api.Assertions.tuple;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import java.util.Set;

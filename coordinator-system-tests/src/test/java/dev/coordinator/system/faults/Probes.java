@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -53,19 +54,20 @@ final class Probes {
     private final NodeCluster nodes;
     private final List<Integer> all;
     private final History history;
-    private final Duration pace;
+    private final IntPredicate isTimed;
     private final List<Thread> threads = new ArrayList<>();
     private final Map<Integer, Long> served = new ConcurrentHashMap<>();
     private final Map<Integer, Long> read = new ConcurrentHashMap<>();
     private final AtomicLong latestExpiringEpoch = new AtomicLong();
+    private volatile long expiringSince;
     private volatile boolean isStopped;
 
-    /** @param pace pause between the check-ins at a node */
-    Probes(NodeCluster nodes, List<Integer> all, History history, Duration pace) {
+    /** @param isTimed whether it matters to the millisecond when a node serves again */
+    Probes(NodeCluster nodes, List<Integer> all, History history, IntPredicate isTimed) {
         this.nodes = nodes;
         this.all = all;
         this.history = history;
-        this.pace = pace;
+        this.isTimed = isTimed;
     }
 
     /** Creates all pools, and starts the probes. */
@@ -77,11 +79,12 @@ final class Probes {
         for (int node : all) {
             create(register(node), 1_000, 12_000, false);
             AtomicLong seq = new AtomicLong();
-            repeat(pace, () -> {
+            repeat(Duration.ZERO, () -> {
                 CheckIn checkIn = checkIn(node, register(node), "probe", seq.incrementAndGet());
                 if (checkIn.isAnswered()) {
                     served.put(node, checkIn.sent());
                 }
+                Threads.pause(Duration.ofMillis(!checkIn.isAnswered() && isTimed.test(node) ? 10 : 100));
             });
             repeat(Duration.ofMillis(200), () -> read(node));
         }
@@ -182,11 +185,19 @@ final class Probes {
                 });
     }
 
+    /** A rival asks most often near the end of the lease. That also shows each earlier end. */
     private void contend(String instance, long seq) {
-        long epoch = checkIn(anyNode(), EXPIRING, instance, seq).epoch();
+        CheckIn checkIn = checkIn(anyNode(), EXPIRING, instance, seq);
+        long epoch = checkIn.epoch();
+        if (epoch > 0) {
+            expiringSince = checkIn.sent();
+        }
         latestExpiringEpoch.accumulateAndGet(epoch, Math::max);
         while (epoch > 0 && latestExpiringEpoch.get() == epoch && !isStopped) {
             Threads.pause(Duration.ofMillis(50));
+        }
+        if (System.nanoTime() - expiringSince < Duration.ofMillis(600).toNanos()) {
+            Threads.pause(Duration.ofMillis(160));
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <ul>
  *   <li>{@code began NAME=VALUE...}: the work has started, with these checkpoints
- *   <li>{@code held}: every 20 ms. The time is read before the library is asked
+ *   <li>{@code held}: every 20 ms; in the steady pool, which has no rival, every 200 ms. The time is read before the library is asked
  *   <li>{@code sent NAME=VALUE}, {@code confirmed NAME=VALUE}: a write. Four names take turns
  *   <li>{@code ended}
  * </ul>
@@ -59,13 +59,13 @@ final class RecordingClient {
             return languages.size() > 1 ? languages : List.of(JAVA, JAVA);
         }
 
-        private List<String> command(Path folder) {
+        private List<String> command() {
             return switch (this) {
                 case JAVA -> FaultRun.java(RecordingMember.class, "-Xmx96m");
                 case PYTHON ->
                     List.of(InstalledTools.require("python3").toString(), "-B", source("recording_member.py"));
                 case NODE -> List.of(InstalledTools.require("node").toString(), source("recording-member.mjs"));
-                case GO -> List.of(folder.resolve("member").toString());
+                case GO -> List.of(Ability.PROGRAMS.resolve("member").toString());
             };
         }
 
@@ -104,7 +104,7 @@ final class RecordingClient {
 
     void start(NodeCluster nodes, List<Integer> all, boolean usesTls) throws IOException {
         String scheme = usesTls ? "https://" : "http://";
-        command.addAll(language.command(folder));
+        command.addAll(language.command());
         command.addAll(List.of(
                 instance,
                 all.stream()

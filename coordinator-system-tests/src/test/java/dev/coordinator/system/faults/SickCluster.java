@@ -51,7 +51,8 @@ public final class SickCluster {
     }
 
     private ServerProcess start(int node, Path configuration, Path output) throws IOException {
-        String options = "-Xmx128m " + HeapFiller.option(folder.resolve("filler-" + node + ".jar"), leakFlag(node));
+        String options = "-Xmx128m " + patients.get(node).debuggerOption() + " "
+                + HeapFiller.option(folder.resolve("filler-" + node + ".jar"), leakFlag(node));
         return patients.get(node).start(List.of(), ServerProcess.THIS_RELEASE, configuration, output, options);
     }
 

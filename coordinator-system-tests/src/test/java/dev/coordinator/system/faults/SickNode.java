@@ -31,11 +31,15 @@ final class SickNode {
         this.host = host;
     }
 
+    /** JVM option that {@link #holdThreads} needs. */
+    String debuggerOption() {
+        return ThreadHolder.option(host, debuggerPort);
+    }
+
     /** As {@link ServerProcess#startPiped}. */
     ServerProcess start(List<String> wrapper, Path release, Path configuration, Path output, String options)
             throws IOException {
-        ServerProcess process = ServerProcess.startPiped(
-                wrapper, release, configuration, output, options + " " + ThreadHolder.option(host, debuggerPort));
+        ServerProcess process = ServerProcess.startPiped(wrapper, release, configuration, output, options);
         Threads.start("output", () -> collect(process.pipe(), output));
         return process;
     }

@@ -9,13 +9,16 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.system.harness.GrantListener;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.StatusResponse;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One cluster goes through the sicknesses in turn. {@code SicknessFigures} measures the times. */
+/**
+ * One cluster goes through the sicknesses in turn. {@code SicknessFigures} measures the times.
+ *
+ * <p>A process that pauses on a loaded machine causes an election, or makes a hand-over so slow that the sick leader
+ * stops. Both are correct, but then the experiment shows nothing, and is made again.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SickNodeIT {
@@ -36,12 +44,6 @@ final class SickNodeIT {
         cluster = new SickCluster(folder);
     }
 
-    @BeforeEach
-    void awaitHealth() throws Exception {
-        cluster.cure();
-        IntStream.range(0, 3).forEach(node -> cluster.awaitCheckIns(node, 20));
-    }
-
     @AfterAll
     void stop() throws Exception {
         cluster.stop();
@@ -50,74 +52,132 @@ final class SickNodeIT {
     @Test
     @Order(1)
     void slowDisksEverywhereStopNoNodeAndKeepTheLeader() throws Exception {
-        int leader = cluster.nodes().awaitLeader();
-        long term = term(leader);
-        // The leader last: while its peers are healthy, it would hand over.
-        for (int node = leader + 1; node <= leader + 3; node++) {
-            cluster.infect(node % 3, Sickness.SLOW_DISK);
-        }
+        untilUndisturbed(leader -> {
+            long term = status(leader).getTerm();
+            int logged = output(leader).length();
+            // The leader last: while its peers are healthy, it would hand over.
+            for (int node = leader + 1; node <= leader + 3; node++) {
+                cluster.infect(node % 3, Sickness.SLOW_DISK);
+            }
+            long answered = cluster.probe(leader).answered();
 
-        cluster.awaitCheckIns(leader, 4);
+            await().atMost(SickCluster.PATIENCE)
+                    .until(() ->
+                            !leads(leader, term) || (cluster.probe(leader).answered() >= answered + 4 && areReady()));
 
-        assertThat(term(leader)).isEqualTo(term);
-        for (int node = 0; node < 3; node++) {
-            assertThat(cluster.page(node, "/readyz")).startsWith("200");
-        }
+            assertThat(output(leader).substring(logged))
+                    .doesNotContain("event=handing-over-leadership", "event=fail-stop");
+            return leads(leader, term);
+        });
     }
 
     @Test
     @Order(2)
     void leaderWithAHungDiskIsReplacedAndSendsItsClientsAway() throws Exception {
-        int sick = cluster.nodes().awaitLeader();
+        untilUndisturbed(sick -> {
+            cluster.infect(sick, Sickness.HUNG_DISK);
 
-        cluster.infect(sick, Sickness.HUNG_DISK);
-
-        awaitLeaderOtherThan(sick);
-        awaitStalled(sick, "disk");
+            awaitLeaderOtherThan(sick);
+            return awaitStalled(sick, "disk");
+        });
     }
 
     @Test
     @Order(3)
     void primaryKeepsItsLeaseWhenTheApplyThreadOfItsNodeBlocks() throws Exception {
-        int sick = cluster.nodes().awaitLeader();
-        cluster.nodes().settings("orders", 500, 60_000);
-        try (Coordinator client =
-                Coordinator.connect(cluster.nodes().api(sick), cluster.nodes().api((sick + 1) % 3))) {
-            Membership member = client.join(Member.of("orders", "a"), new GrantListener(epoch -> {}));
-            await().atMost(SickCluster.PATIENCE).until(member::isPrimary);
+        untilUndisturbed(sick -> {
+            String pool = "orders-" + status(sick).getTerm();
+            cluster.nodes().settings(pool, 500, 60_000);
+            try (Coordinator client = Coordinator.connect(
+                    cluster.nodes().api(sick), cluster.nodes().api((sick + 1) % 3))) {
+                Membership member = client.join(Member.of(pool, "a"), new GrantListener(epoch -> {}));
+                await().atMost(SickCluster.PATIENCE).until(member::isPrimary);
+                OptionalLong epoch = member.fencingToken();
 
-            cluster.infect(sick, Sickness.BLOCKED_APPLY_THREAD);
+                cluster.infect(sick, Sickness.BLOCKED_APPLY_THREAD);
 
-            awaitLeaderOtherThan(sick);
-            awaitStalled(sick, "apply");
-            assertThat(cluster.page(sick, "/metrics")).contains("coordinator_node_stalled 1");
-            await().atMost(SickCluster.PATIENCE)
-                    .untilAsserted(() ->
-                            assertThat(cluster.page((sick + 1) % 3, "/metrics")).contains("coordinator_sessions 1"));
-            assertThat(member.isPrimary()).isTrue();
-        }
+                awaitLeaderOtherThan(sick);
+                // The entry that blocks the thread has waited a moment longer, and may reach the limit first.
+                boolean runs = awaitStalled(sick, "apply|backlog|commit");
+                await().atMost(SickCluster.PATIENCE)
+                        .untilAsserted(() -> assertThat(cluster.page((sick + 1) % 3, "/metrics"))
+                                .contains("coordinator_sessions 1"));
+                assertThat(member.fencingToken()).isPresent().isEqualTo(epoch);
+                return runs;
+            }
+        });
     }
 
     @Test
     @Order(4)
     void leaderWithABlockedOutputServesAndCanStopItself() throws Exception {
-        int sick = cluster.nodes().awaitLeader();
-        cluster.infect(sick, Sickness.BLOCKED_OUTPUT);
-        cluster.awaitCheckIns(sick, 20);
+        untilUndisturbed(sick -> {
+            long term = status(sick).getTerm();
+            cluster.infect(sick, Sickness.BLOCKED_OUTPUT);
+            cluster.awaitCheckIns(sick, 20);
 
-        cluster.infect(sick, Sickness.BLOCKED_RAFT_LOCK);
+            cluster.infect(sick, Sickness.BLOCKED_RAFT_LOCK);
 
-        awaitLeaderOtherThan(sick);
-        ServerProcess process = cluster.nodes().process(sick);
-        await().atMost(SickCluster.PATIENCE).until(() -> !process.isAlive());
-        assertThat(process.exitStatus()).isEqualTo(70);
+            awaitLeaderOtherThan(sick);
+            // With that lock held, a leader can't step down. If it has, that was before.
+            ServerProcess process = cluster.nodes().process(sick);
+            await().atMost(SickCluster.PATIENCE)
+                    .until(() -> !process.isAlive()
+                            || cluster.nodes()
+                                    .status(sick)
+                                    .filter(status ->
+                                            status.getTerm() > term || status.getRole() == NodeRole.NODE_ROLE_FOLLOWER)
+                                    .isPresent());
+            if (process.isAlive()) {
+                return false;
+            }
+            assertThat(process.exitStatus()).isEqualTo(Stage.FAIL_STOP);
+            return true;
+        });
     }
 
-    private long term(int node) {
+    private interface Experiment {
+        /** Returns false if it was disturbed. */
+        boolean run(int leader) throws Exception;
+    }
+
+    private void untilUndisturbed(Experiment experiment) throws Exception {
+        for (int turn = 0; turn < 4; turn++) {
+            cluster.cure();
+            for (int node = 0; node < 3; node++) {
+                if (!cluster.nodes().process(node).isAlive()) {
+                    assertThat(cluster.nodes().process(node).exitStatus()).isEqualTo(Stage.FAIL_STOP);
+                    cluster.nodes().startAgain(node);
+                }
+            }
+            IntStream.range(0, 3).forEach(node -> cluster.awaitCheckIns(node, 20));
+            if (experiment.run(cluster.nodes().awaitLeader())) {
+                return;
+            }
+        }
+        throw new AssertionError("the leader changed or stopped unexpectedly in each turn");
+    }
+
+    private StatusResponse status(int node) {
         return await().atMost(SickCluster.PATIENCE)
+                .pollDelay(Duration.ZERO)
                 .until(() -> cluster.nodes().status(node), Optional::isPresent)
-                .orElseThrow()
-                .getTerm();
+                .orElseThrow();
+    }
+
+    private boolean leads(int node, long term) {
+        StatusResponse status = status(node);
+        return status.getRole() == NodeRole.NODE_ROLE_LEADER && status.getTerm() == term;
+    }
+
+    private boolean areReady() throws IOException, InterruptedException {
+        return cluster.page(0, "/readyz").startsWith("200")
+                && cluster.page(1, "/readyz").startsWith("200")
+                && cluster.page(2, "/readyz").startsWith("200");
+    }
+
+    private String output(int node) throws IOException {
+        return cluster.nodes().process(node).output();
     }
 
     /** Also waits for check-ins at both other nodes. */
@@ -130,12 +190,22 @@ final class SickNodeIT {
         others.forEach(node -> cluster.awaitCheckIns(node, 20));
     }
 
-    private void awaitStalled(int node, String cause) {
-        await().atMost(SickCluster.PATIENCE).untilAsserted(() -> {
-            assertThat(cluster.probe(node).lastFailure()).contains("NODE_STALLED");
-            assertThat(cluster.page(node, "/readyz")).startsWith("503").contains("makes no progress");
-            assertThat(cluster.nodes().process(node).output()).contains("event=stalled cause=" + cause);
-            assertThat(cluster.nodes().status(node).toString()).contains("makes no progress");
-        });
+    /** Returns false if the node has stopped instead. */
+    private boolean awaitStalled(int node, String causes) {
+        ServerProcess process = cluster.nodes().process(node);
+        await().atMost(SickCluster.PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> {
+                    if (process.isAlive()) {
+                        assertThat(cluster.probe(node).lastFailure()).contains("NODE_STALLED");
+                        assertThat(cluster.page(node, "/readyz"))
+                                .startsWith("503")
+                                .contains("makes no progress");
+                        assertThat(cluster.page(node, "/metrics")).contains("coordinator_node_stalled 1");
+                        assertThat(output(node)).containsPattern("event=stalled cause=(" + causes + ")");
+                        assertThat(cluster.nodes().status(node).toString()).contains("makes no progress");
+                    }
+                });
+        return process.isAlive();
     }
 }

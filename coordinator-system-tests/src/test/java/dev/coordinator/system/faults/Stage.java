@@ -70,8 +70,9 @@ final class Stage {
     /** Nodes that have stopped although no fault has hit them. */
     private final Set<Integer> bystanders = new HashSet<>();
 
-    private Set<Integer> serving = Set.of();
+    private volatile Set<Integer> serving = Set.of();
     private Plan.Step step = new Plan.Step(List.of(), 0);
+    private int begunSteps;
 
     /** @param notes receives lines for the report */
     Stage(Path folder, Path release, Plan plan, Set<Ability> abilities, History history, List<String> notes)
@@ -103,7 +104,8 @@ final class Stage {
                 disks.add(new LoopDisk(folder.resolve("disk-" + node), data(node)));
             }
             if (abilities.contains(Ability.CLOCKS)) {
-                clocks.add(new SkewedClock(folder.resolve("skewed_clock.so"), folder.resolve("clock-" + node)));
+                clocks.add(
+                        new SkewedClock(Ability.PROGRAMS.resolve("skewed_clock.so"), folder.resolve("clock-" + node)));
             }
         }
         releases =
@@ -112,7 +114,7 @@ final class Stage {
                 .ofRelease(plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE)
                 .startedBy(this::start);
         nodes = (plan.has(Option.TLS) ? spec.withTls(new TestAuthority("Faults")) : spec).launch(folder);
-        probes = new Probes(nodes, all, history, Duration.ofMillis(plan.has(Option.MEASURED) ? 10 : 100));
+        probes = new Probes(nodes, all, history, node -> plan.has(Option.MEASURED) && serving.contains(node));
         for (RecordingClient.Language language : languages) {
             int host = all.size() + clients.size();
             clients.add(new RecordingClient(language, host, on(host), folder, history));
@@ -128,7 +130,14 @@ final class Stage {
         if (!clocks.isEmpty()) {
             wrapper.addAll(clocks.get(node).environment());
         }
-        return patients.get(node).start(wrapper, releases.get(node), configuration, output, "");
+        // The agent of a debugger slows the node down.
+        boolean needsDebugger = plan.steps().stream()
+                .skip(begunSteps)
+                .flatMap(coming -> coming.faults().stream())
+                .anyMatch(Fault::needsDebugger);
+        SickNode patient = patients.get(node);
+        return patient.start(
+                wrapper, releases.get(node), configuration, output, needsDebugger ? patient.debuggerOption() : "");
     }
 
     static Path earlierRelease() {
@@ -163,9 +172,9 @@ final class Stage {
     void awaitStart() throws IOException {
         Threads.waitFor("the first leader", () -> {
             for (int node : all) {
-                assertThat(nodes.process(node).isAlive())
-                        .as(nodes.process(node).output())
-                        .isTrue();
+                if (!nodes.process(node).isAlive()) {
+                    throw new AssertionError(nodes.process(node).output());
+                }
             }
             return leaderAmong(all).isPresent();
         });
@@ -197,6 +206,7 @@ final class Stage {
 
     void begin(Plan.Step next) {
         step = next;
+        begunSteps++;
     }
 
     /** The least time for which the faults of this step last. */
@@ -333,25 +343,40 @@ final class Stage {
         }
     }
 
-    /** Starts the nodes that have stopped, as systemd does, and waits until all have caught up and serve. */
+    /**
+     * Starts the nodes that have stopped, as systemd does, and waits until all have caught up and serve. They must serve
+     * from the moment when all run.
+     */
     void recover() {
         long since = System.nanoTime();
         Threads.waitFor("the recovery from " + step, () -> {
             noticeStoppedNodes();
             for (int node : all) {
                 if (!nodes.process(node).isAlive()) {
+                    if (serving.contains(node)) {
+                        impair(List.of(node));
+                    }
                     judgeEnd(node);
                     nodes.startAgain(node);
                 }
+            }
+            if (!serving.containsAll(all)
+                    && others(serving).stream()
+                            .allMatch(node -> nodes.status(node).isPresent())) {
+                expectHealth();
             }
             long recently =
                     Math.max(since, System.nanoTime() - Duration.ofSeconds(2).toNanos());
             return all.stream().allMatch(node -> isUpToDate(node, recently));
         });
         impaired.clear();
+        expectHealth();
+        FaultDriver.log("recovered");
+    }
+
+    private void expectHealth() {
         serving = Set.copyOf(all);
         history.add(new Phase(System.nanoTime(), Coverage.HEALTHY, serving));
-        FaultDriver.log("recovered");
     }
 
     /** Whether the node has answered a check-in and a linearizable read that were sent after this time. */
