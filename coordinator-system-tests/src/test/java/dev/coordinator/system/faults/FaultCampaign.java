@@ -23,9 +23,6 @@ final class FaultCampaign {
     /** No run begins later. */
     private static final Duration LAST_START = Duration.ofMinutes(Integer.getInteger("faults.minutes", 100_000));
 
-    /** The start of a run needs most of two processors for this long. */
-    private static final Duration STAGGER = Duration.ofSeconds(15);
-
     private final List<FaultRun> passed = new CopyOnWriteArrayList<>();
     private final List<String> failed = new CopyOnWriteArrayList<>();
 
@@ -34,7 +31,6 @@ final class FaultCampaign {
         assertThat(PARALLEL).as("-Dfaults.parallel").isPositive();
         List<Plan> plans = plans();
         long began = System.nanoTime();
-        long nextStart = began;
         Semaphore places = new Semaphore(PARALLEL);
         for (Plan plan : plans) {
             String name = (RUN.contains("=") ? "plan" : RUN) + "-" + plan.seed();
@@ -44,15 +40,18 @@ final class FaultCampaign {
                 continue;
             }
             places.acquire();
-            Threads.pause(Duration.ofNanos(nextStart - System.nanoTime()));
-            nextStart = System.nanoTime() + STAGGER.toNanos();
-            Threads.start(name, () -> {
+            FaultRun.delete(name);
+            Thread runner = Threads.start(name, () -> {
                 try {
                     run(name, plan);
                 } finally {
                     places.release();
                 }
             });
+            // The start of a run needs the most processor time, so only one starts at a time.
+            while (runner.isAlive() && !FaultRun.hasBegun(name)) {
+                runner.join(500);
+            }
         }
         places.acquire(PARALLEL);
 

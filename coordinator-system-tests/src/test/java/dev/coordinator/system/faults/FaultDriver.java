@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 public final class FaultDriver {
 
     static final String REPORT = "report.txt";
+    static final String BEGINS = "begins ";
 
     private static final int EXAMPLES = 3;
 
@@ -106,7 +107,7 @@ public final class FaultDriver {
 
     /** Faults that leave all nodes serving also last while the cluster recovers from the others. */
     private static void run(Stage stage, Plan.Step step) throws Exception {
-        log("begins " + step);
+        log(BEGINS + step);
         stage.begin(step);
         List<AutoCloseable> beforeRecovery = new ArrayList<>();
         List<AutoCloseable> afterRecovery = new ArrayList<>();

@@ -43,7 +43,7 @@ record FaultRun(Path folder, List<String> report) {
     /** Runs the plan with the nodes of a release, and prints the report without the evidence of violations. */
     static FaultRun of(String name, Plan wanted, Path release) throws IOException, InterruptedException {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "only Linux has the clock that all clients share");
-        Shell.run(Files.createDirectories(RUNS), "rm -rf '" + name + "'");
+        delete(name);
         Path folder = Files.createDirectory(RUNS.resolve(name));
         Set<Ability> abilities = abilitiesFor(wanted);
         Plan plan = wanted.within(abilities);
@@ -68,6 +68,16 @@ record FaultRun(Path folder, List<String> report) {
             Shell.run(folder, "rm -rf n? copy");
         }
         return run;
+    }
+
+    static void delete(String name) throws IOException, InterruptedException {
+        Shell.run(Files.createDirectories(RUNS), "rm -rf '" + name + "'");
+    }
+
+    /** Whether the run of this name has begun its first step. */
+    static boolean hasBegun(String name) throws IOException {
+        Path log = RUNS.resolve(name).resolve("driver.log");
+        return Files.exists(log) && Files.readString(log).contains(FaultDriver.BEGINS);
     }
 
     /** The last run of this name, if it had this plan and no violation. */

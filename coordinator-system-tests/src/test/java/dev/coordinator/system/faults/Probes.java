@@ -59,6 +59,7 @@ final class Probes {
     private final Map<Integer, Long> served = new ConcurrentHashMap<>();
     private final Map<Integer, Long> read = new ConcurrentHashMap<>();
     private final AtomicLong latestExpiringEpoch = new AtomicLong();
+    private volatile int latestServer;
     private volatile long expiringSince;
     private volatile boolean isStopped;
 
@@ -83,15 +84,16 @@ final class Probes {
                 CheckIn checkIn = checkIn(node, register(node), "probe", seq.incrementAndGet());
                 if (checkIn.isAnswered()) {
                     served.put(node, checkIn.sent());
+                    latestServer = node;
                 }
-                Threads.pause(Duration.ofMillis(!checkIn.isAnswered() && isTimed.test(node) ? 10 : 100));
+                Threads.pause(Duration.ofMillis(!checkIn.isAnswered() && isTimed.test(node) ? 10 : 200));
             });
-            repeat(Duration.ofMillis(200), () -> read(node));
+            repeat(Duration.ofMillis(300), () -> read(node));
         }
         for (String name : List.of("a", "b")) {
             AtomicLong seq = new AtomicLong();
             repeat(Duration.ofMillis(40), () -> contend(name, seq.incrementAndGet()));
-            repeat(Duration.ofMillis(50), new Watcher(name)::watchOnce);
+            repeat(Duration.ofMillis(250), new Watcher(name)::watchOnce);
         }
         repeat(Duration.ofSeconds(1), this::switchOver);
     }
@@ -163,8 +165,9 @@ final class Probes {
         return checkIn;
     }
 
+    /** Of the latest write, which a stale node is most likely to miss. */
     private void read(int node) {
-        String pool = register(anyNode());
+        String pool = register(latestServer);
         GetInstanceRequest request = GetInstanceRequest.newBuilder()
                 .setPool(pool)
                 .setInstanceId("probe")
@@ -196,7 +199,8 @@ final class Probes {
         while (epoch > 0 && latestExpiringEpoch.get() == epoch && !isStopped) {
             Threads.pause(Duration.ofMillis(50));
         }
-        if (System.nanoTime() - expiringSince < Duration.ofMillis(600).toNanos()) {
+        if (!checkIn.isAnswered()
+                || System.nanoTime() - expiringSince < Duration.ofMillis(600).toNanos()) {
             Threads.pause(Duration.ofMillis(160));
         }
     }

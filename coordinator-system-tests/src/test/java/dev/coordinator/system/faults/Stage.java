@@ -135,9 +135,12 @@ final class Stage {
                 .skip(begunSteps)
                 .flatMap(coming -> coming.faults().stream())
                 .anyMatch(Fault::needsDebugger);
-        SickNode patient = patients.get(node);
-        return patient.start(
-                wrapper, releases.get(node), configuration, output, needsDebugger ? patient.debuggerOption() : "");
+        String options = needsDebugger ? patients.get(node).debuggerOption() : "";
+        if (!plan.has(Option.MEASURED)) {
+            // The launch script compiles early, which is half of the work of a node that lives for a minute.
+            options += " -XX:CompileThresholdScaling=1";
+        }
+        return patients.get(node).start(wrapper, releases.get(node), configuration, output, options);
     }
 
     static Path earlierRelease() {
