@@ -89,6 +89,14 @@
     <!-- Prevents warnings about JRaft's generated code, which is old. Set here, because a library class may load before
          the node sets it. -->
     <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode</test.jvm>
+    <!-- Saves page faults on Linux. -->
+    <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.pages>
+    <!-- Most unit tests end before the optimizing compiler pays off, and it would occupy a core. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.pages}</test.jit>
+    <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
+    <test.forks>1</test.forks>
+    <maven.test.skip>false</maven.test.skip>
+    <search.skip>${maven.test.skip}</search.skip>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
@@ -434,8 +442,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <!-- Tests tolerate pauses, and the simulation runs a third faster. -->
-            <argLine>${test.jvm} -XX:+UseParallelGC</argLine>
+            <argLine>${test.jvm} ${test.jit}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <!-- The same on every file system. -->
+            <runOrder>alphabetical</runOrder>
           </configuration>
         </plugin>
         <plugin>
@@ -737,10 +747,21 @@
         <exec.skip>true</exec.skip>
         <jdeb.skip>true</jdeb.skip>
         <mdep.skip>true</mdep.skip>
+        <search.skip>true</search.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
@@ -775,18 +796,18 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <forkCount>2</forkCount>
               <excludes>
                 <exclude>**/*$*</exclude>
-                <!-- Searches through many states. -->
+                <!-- Searches through many states, besides those with the tag "search". -->
                 <exclude>**/ModelTest.java</exclude>
-                <exclude>**/SimulationTest.java</exclude>
                 <exclude>**/fuzz/*.java</exclude>
                 <!-- Groups of Raft nodes, which wait for real timers. -->
                 <exclude>%regex[.*/raft/(ClusterProbe|Damaged.*|DivergedLog|RaftNode|StalledNode|VoterConfiguration)Test.class]</exclude>
                 <!-- Other programs. -->
                 <exclude>**/ClientsTest.java</exclude>
+                <exclude>**/ClientPackagesTest.java</exclude>
                 <exclude>**/AlertRulesTest.java</exclude>
+                <exclude>**/WatchdogTest.java</exclude>
               </excludes>
             </configuration>
           </plugin>

@@ -14,6 +14,10 @@
   <name>Coordinator: command line</name>
   <description>coordctl, the command line for operators and scripts.</description>
 
+  <properties>
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -259,4 +263,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dgolden=write: processes would overwrite each other's files. -->
+    <profile>
+      <id>write-golden-files</id>
+      <activation>
+        <property>
+          <name>golden</name>
+        </property>
+      </activation>
+      <properties>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -14,6 +14,12 @@
   <name>Coordinator: lease rules</name>
   <description>The lease rules: no clock, thread, I/O or randomness.</description>
 
+  <properties>
+    <!-- The random walks need the optimizing compiler. -->
+    <test.jit>-XX:+UseParallelGC ${test.pages}</test.jit>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

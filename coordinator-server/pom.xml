@@ -14,6 +14,10 @@
   <name>Coordinator: server</name>
   <description>Node of a Coordinator cluster.</description>
 
+  <properties>
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -356,10 +360,27 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Tests of the Raft library mostly wait, and can't run concurrently in one JVM. -->
-          <forkCount>2</forkCount>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>search</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests with this tag compute for long. They need the optimizing compiler, and would delay tests with timers. -->
+            <id>search</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${search.skip}</skip>
+              <groups>search</groups>
+              <argLine>${test.jvm} -XX:+UseParallelGC ${test.pages}</argLine>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -369,6 +390,9 @@
          prints lines that begin with SOAK. See CONTRIBUTING.md. -->
     <profile>
       <id>soak</id>
+      <properties>
+        <test.jit>-XX:+UseParallelGC</test.jit>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -393,6 +417,9 @@
          prints lines that begin with FUZZ. See CONTRIBUTING.md. -->
     <profile>
       <id>fuzz</id>
+      <properties>
+        <test.jit>-XX:+UseParallelGC</test.jit>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>com.code-intelligence</groupId>
@@ -425,6 +452,9 @@
          them need eight minutes. -->
     <profile>
       <id>benchmarks</id>
+      <properties>
+        <test.jit>-XX:+UseParallelGC</test.jit>
+      </properties>
       <build>
         <plugins>
           <plugin>

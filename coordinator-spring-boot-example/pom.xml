@@ -129,6 +129,12 @@
         <artifactId>spring-boot-maven-plugin</artifactId>
         <version>${spring-boot-4.version}</version>
       </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${test.jvm} ${test.jit}</argLine>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random mutations of the stored inputs, the same ones in each build: {@code fuzz.rounds} for each target, starting at
  * {@code fuzz.seed}. Inputs that fail are written to {@code target/fuzz}.
  */
+@Tag("search")
 final class RandomMutationsTest {
 
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1_500);

@@ -16,11 +16,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rule for nodes without progress, in stories of one node and in simulated clusters. */
+@Tag("search")
 final class ProgressRuleTest {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * ones. Check them on the oldest and the newest Java that the build accepts before you write them here; {@code
  * -Djvm=…/bin/java} runs the test on another Java than the build's.
  */
+@Tag("search")
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(

@@ -2,9 +2,11 @@ package dev.coordinator.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed, to reproduce a failure: {@code -Dseed=…}. Without it, checks that a seed gives the same run twice. */
+@Tag("search")
 final class SeedTest {
 
     @Test

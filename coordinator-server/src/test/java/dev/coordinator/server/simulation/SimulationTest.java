@@ -2,9 +2,11 @@ package dev.coordinator.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of runs with every kind of fault, in which every guarantee must hold. */
+@Tag("search")
 final class SimulationTest {
 
     private static final long SEEDS = Long.getLong("simulation.seeds", 1_500);

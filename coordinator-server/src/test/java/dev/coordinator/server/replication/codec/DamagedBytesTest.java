@@ -40,9 +40,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damaged and unknown bytes are rejected as a whole: no part is skipped or guessed. */
+@Tag("search")
 final class DamagedBytesTest {
 
     private final byte[] snapshot = written(new RandomValues(7).snapshot());
