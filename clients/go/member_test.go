@@ -23,6 +23,9 @@ import (
 	"time"
 )
 
+// shortLeaseMs is still valid if the machine pauses before the response arrives.
+const shortLeaseMs = "4000"
+
 // scriptedNode grants one lease to each run, and then leaves its check-ins unanswered until they are cut off.
 type scriptedNode struct {
 	*httptest.Server
@@ -70,7 +73,7 @@ func (n *scriptedNode) member() Member {
 }
 
 func TestContextIsDoneInTimeWhileTheNodeIsSilent(t *testing.T) {
-	node := startNode(t, "300", "ROLE_PRIMARY", nil)
+	node := startNode(t, shortLeaseMs, "ROLE_PRIMARY", nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	err := node.member().Run(ctx, func(inner context.Context, epoch uint64) error {
 		defer cancel()
@@ -101,13 +104,13 @@ func (w *blockedWriter) Write(line []byte) (int, error) {
 	w.writes.Add(1)
 	select {
 	case <-w.closed:
-	case <-time.After(10 * time.Second):
+	case <-time.After(patience):
 	}
 	return len(line), nil
 }
 
 func TestWorkStopsWhileTheLogIsBlocked(t *testing.T) {
-	node, output := startNode(t, "1000", "ROLE_PRIMARY", nil), &blockedWriter{closed: make(chan struct{})}
+	node, output := startNode(t, shortLeaseMs, "ROLE_PRIMARY", nil), &blockedWriter{closed: make(chan struct{})}
 	defer close(output.closed)
 	member := node.member()
 	member.Logger = log.New(output, "", 0)

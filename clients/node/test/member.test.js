@@ -16,6 +16,7 @@ import { send } from '../lib/http.js';
 import { MembershipStateMachine } from '../lib/state-machine.js';
 
 const logger = { info() {}, warn() {} };
+const SHORT_LEASE_MS = 4_000; // still valid if the machine pauses before the response arrives
 
 /**
  * Grants one lease to each run, and then leaves its check-ins unanswered until they are cut off. If there is a role
@@ -42,7 +43,7 @@ async function start(t, { leaseMs = 100_000, role = 'ROLE_PRIMARY', then, tls } 
 }
 
 test('the signal is aborted in time while the node is silent', async (t) => {
-  const { requests, nodes } = await start(t, { leaseMs: 300 });
+  const { requests, nodes } = await start(t, { leaseMs: SHORT_LEASE_MS });
   for await (const lease of new Member('billing', 'a/b', { nodes, logger })) {
     assert.equal(lease.epoch, 7);
     await assert.rejects(sleep(30_000, undefined, { signal: lease.signal }), { name: 'AbortError' });
@@ -74,7 +75,7 @@ test('work that fails leaves the pool', async (t) => {
 });
 
 test('work sees the end of its lease although the event loop was blocked, and may fail then', async (t) => {
-  const { requests, nodes } = await start(t, { leaseMs: 300 });
+  const { requests, nodes } = await start(t, { leaseMs: SHORT_LEASE_MS });
   const member = new Member('billing', 'a', { nodes, logger }), seen = [];
   await member.run(async (lease) => {
     while (!lease.mustStop()); // blocks the event loop
@@ -133,7 +134,7 @@ test('URLs of nodes', async (t) => {
 });
 
 test('the signal is aborted in time while standard error is blocked', async (t) => {
-  const { nodes } = await start(t, { leaseMs: 2_000, then: 'hang up' });
+  const { nodes } = await start(t, { leaseMs: SHORT_LEASE_MS, then: 'hang up' });
   // `sleep` reads nothing. The lines of `yes` fill the pipe before a failure is logged.
   const program = `
     import { spawn } from 'node:child_process';

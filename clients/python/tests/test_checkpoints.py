@@ -5,7 +5,7 @@ from typing import Any, Callable, List
 
 from coordinator import CheckpointError, Checkpoints, Member
 from tests.test_abilities import LoggedTest
-from tests.test_member import Node
+from tests.test_member import SHORT_LEASE_MS, Node
 
 
 class CheckpointsTest(LoggedTest):
@@ -49,7 +49,7 @@ class CheckpointsTest(LoggedTest):
         self.assertEqual(seen, [Checkpoints(), Checkpoints({"offset": "1"})])
 
     def test_write_to_a_silent_node_ends_with_the_lease(self) -> None:
-        node = Node(lease_ms=2000)
+        node = Node(lease_ms=SHORT_LEASE_MS)
         self.addCleanup(node.stop)
         with Member("billing", "billing-1", [node.url], lease_ttl=20, spread=True) as member:
             for lease in member:

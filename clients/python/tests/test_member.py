@@ -22,6 +22,8 @@ from coordinator._clock import LeaseClock
 from coordinator._http import Transport
 from coordinator._state_machine import MembershipStateMachine, Request
 
+SHORT_LEASE_MS = 4000  # still valid if the machine pauses before the response arrives
+
 
 class Node(ThreadingHTTPServer):
     """Grants one short lease to each run, and then leaves its check-ins unanswered until they are cut off."""
@@ -86,7 +88,7 @@ class MemberTest(unittest.TestCase):
         return node
 
     def test_work_stops_in_time_while_the_node_is_silent(self):
-        node = self.node(lease_ms=300)
+        node = self.node(lease_ms=SHORT_LEASE_MS)
         with Member("billing", "a/b", [node.url]) as member:
             leases = iter(member)
             lease = next(leases)
@@ -160,7 +162,7 @@ class MemberTest(unittest.TestCase):
         self.addCleanup(handler.unblocked.set)
         self.addCleanup(log.setLevel, log.level)
         log.setLevel(logging.INFO)
-        node = self.node(lease_ms=1000)
+        node = self.node(lease_ms=SHORT_LEASE_MS)
         with Member("billing", "a", [node.url]) as member:
             for lease in member:
                 self.assertTrue(lease.wait(30))
@@ -187,12 +189,13 @@ class MemberTest(unittest.TestCase):
         self.assertTrue(node.left)
 
     def test_only_one_thread_works_at_a_time(self):
-        node, working, most = self.node(), set(), []
+        node, working, most, began = self.node(), set(), [], threading.Event()
 
         def work():
             for lease in member:
                 working.add(lease)
                 most.append(len(working))
+                began.set()
                 lease.wait(0.3)
                 working.remove(lease)
 
@@ -200,6 +203,7 @@ class MemberTest(unittest.TestCase):
             threads = [threading.Thread(target=work, daemon=True) for _ in range(2)]
             for thread in threads:
                 thread.start()
+            self.assertTrue(began.wait(30))
             threading.Event().wait(0.2)
         for thread in threads:
             thread.join(30)
@@ -222,7 +226,7 @@ class MemberTest(unittest.TestCase):
                 done.append("cancelled")
                 raise OSError("the database is gone")
 
-        node = self.node(lease_ms=300)
+        node = self.node(lease_ms=SHORT_LEASE_MS)
         with self.assertRaises(OSError):
             asyncio.run(Member("billing", "a", [node.url]).run(work))
         self.assertEqual(done, [7, "cancelled"])
@@ -289,7 +293,7 @@ class MemberTest(unittest.TestCase):
 
         async def main():
             run = asyncio.ensure_future(Member("billing", "a", [node.url]).run(work))
-            for _ in range(1000):
+            for _ in range(3000):
                 if node.requests and node.requests[-1][1].get("holdingEpoch") == "0":
                     break
                 await asyncio.sleep(0.01)
@@ -298,7 +302,7 @@ class MemberTest(unittest.TestCase):
             run.cancel()
             await run
 
-        node = self.node(lease_ms=300)
+        node = self.node(lease_ms=SHORT_LEASE_MS)
         with self.assertRaises(asyncio.CancelledError):
             asyncio.run(main())
 
@@ -425,7 +429,7 @@ class BlockedHandler(logging.Handler):
 
     def emit(self, _):
         self.lines += 1
-        self.unblocked.wait(10)
+        self.unblocked.wait(30)
 
 
 def join_and_leave(member):

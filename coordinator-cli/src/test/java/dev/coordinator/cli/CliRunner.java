@@ -23,6 +23,8 @@ public final class CliRunner {
     /** Exit status and output of a command. */
     public record Result(List<String> command, int status, String out, String err) {}
 
+    private static boolean isWarm;
+
     private final Map<String, String> environment = new HashMap<>();
     private volatile StringWriter out = new StringWriter();
     private volatile StringWriter err = new StringWriter();
@@ -35,9 +37,20 @@ public final class CliRunner {
     private Optional<String> typed = Optional.empty();
 
     CliRunner at(FakeNode... nodes) {
+        warmUp();
         return with(
                 "COORDCTL_ENDPOINTS",
                 String.join(",", Stream.of(nodes).map(FakeNode::address).toList()));
+    }
+
+    /** The first request of a process loads many classes, which may take longer than the timeout of a command. */
+    private static synchronized void warmUp() {
+        if (!isWarm) {
+            isWarm = true;
+            try (FakeNode node = new FakeNode()) {
+                new CliRunner().run("pool", "orders", "--endpoints", node.address(), "--timeout", "1m");
+            }
+        }
     }
 
     public CliRunner with(String variable, String value) {

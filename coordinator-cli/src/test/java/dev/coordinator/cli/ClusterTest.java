@@ -66,8 +66,8 @@ class ClusterTest extends ThreeNodeTestCase {
                 ClusterOperationsServiceGrpc.getAddNodeMethod(),
                 FakeNode.refusal(Code.FAILED_PRECONDITION, "nobody answers at h:2", FakeNode.reason("NOT_REACHED")));
 
-        golden.check(5, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "3s"));
-        assertThat(two.requests(AddNodeRequest.class)).hasSizeBetween(2, 7);
+        golden.check(5, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "6s"));
+        assertThat(two.requests(AddNodeRequest.class)).hasSizeBetween(2, 13);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.Instance;
@@ -10,6 +11,7 @@ import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -74,15 +76,16 @@ class CompletionTest {
 
     @Test
     void namesOfPoolsAndInstancesComeFromTheCluster() {
-        assertThat(words("history", "or")).containsExactly("orders", "orders:eu");
-        assertThat(words("pool", "p")).containsExactly("payments");
-        assertThat(words("pool", "")).contains("set", "delete", "payments");
-        assertThat(words("cordon", "orders", "")).containsExactly("orders-1", "other");
-        assertThat(words("switchover", "--timeout", "1s", "orders", "--to", "ot"))
+        assertThat(names("history", "or")).containsExactly("orders", "orders:eu");
+        assertThat(names("pool", "p")).containsExactly("payments");
+        assertThat(await().until(() -> words("pool", ""), found -> found.contains("payments")))
+                .contains("set", "delete", "payments");
+        assertThat(names("cordon", "orders", "")).containsExactly("orders-1", "other");
+        assertThat(names("switchover", "--timeout", "1s", "orders", "--to", "ot"))
                 .containsExactly("other");
-        assertThat(words("switchover", "orders", "--to=ot")).containsExactly("--to=other");
-        assertThat(words("run", "--pool", "pay")).containsExactly("payments");
-        assertThat(words("run", "--pool", "payments", "--id", "pa")).containsExactly("payments-1");
+        assertThat(names("switchover", "orders", "--to=ot")).containsExactly("--to=other");
+        assertThat(names("run", "--pool", "pay")).containsExactly("payments");
+        assertThat(names("run", "--pool", "payments", "--id", "pa")).containsExactly("payments-1");
         assertThat(words("run", "--", "or")).isEmpty();
         assertThat(node.requests(ListInstancesRequest.class))
                 .extracting(question -> question.getPool())
@@ -93,9 +96,9 @@ class CompletionTest {
     void namesComeFromTheClusterOfTheCommandLine() {
         cli.with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
-        assertThat(words("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
-        assertThat(words("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
-        assertThat(node.requests(ListPoolsRequest.class)).hasSize(2);
+        assertThat(names("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
+        assertThat(names("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
+        assertThat(node.requests(ListPoolsRequest.class)).hasSizeGreaterThanOrEqualTo(2);
         assertThat(cli.run("complete", "--", "pool", "p"))
                 .extracting(Result::status, Result::out, Result::err)
                 .containsExactly(0, "", "");
@@ -109,6 +112,11 @@ class CompletionTest {
             golden.check(0, result);
         }
         golden.check(2, cli.run("completion", "tcsh"));
+    }
+
+    /** Completion gives up after half a second, and then one presses Tab again. */
+    private List<String> names(String... line) {
+        return await().pollDelay(Duration.ZERO).until(() -> words(line), found -> !found.isEmpty());
     }
 
     private List<String> words(String... line) {

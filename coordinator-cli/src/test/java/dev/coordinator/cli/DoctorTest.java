@@ -1,6 +1,7 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,6 +17,7 @@ import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.StatusResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -92,8 +94,11 @@ class DoctorTest {
     void theClockOfAnIdleClusterIsNotReportedAsSlow() {
         answer("n1");
         AtomicLong applied = new AtomicLong(System.nanoTime() / 1_000_000);
+        AtomicLong longestGap = new AtomicLong();
         node.answers(PoolServiceGrpc.getListPoolsMethod(), question -> {
-            applied.updateAndGet(last -> Math.min(System.nanoTime() / 1_000_000, last + 2_000));
+            long gap = System.nanoTime() / 1_000_000 - applied.get();
+            longestGap.accumulateAndGet(gap, Math::max);
+            applied.addAndGet(Math.min(gap, 2_000));
             return ListPoolsResponse.newBuilder().addPools(Samples.HELD).build();
         });
         node.answers(
@@ -101,7 +106,16 @@ class DoctorTest {
                 question ->
                         status("n1").toBuilder().setClusterTimeMs(applied.get()).build());
 
-        Result result = cli.run("doctor", "--observe", "3s", "--timeout", "30s", "-o", "json");
+        // Doctor discards an observation during which the machine has paused.
+        Result result = await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> {
+                            applied.set(System.nanoTime() / 1_000_000);
+                            longestGap.set(0);
+                            return cli.run("doctor", "--observe", "3s", "--timeout", "30s", "-o", "json");
+                        },
+                        observed -> longestGap.get() < 1_500
+                                && !findings(observed, "clock-rate").isEmpty());
 
         assertThat(findings(result, "clock-rate"))
                 .extracting(finding -> finding.get("level").getAsString())

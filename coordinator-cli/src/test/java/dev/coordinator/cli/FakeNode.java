@@ -58,8 +58,8 @@ public final class FakeNode implements AutoCloseable {
 
     /** Node with these credentials, such as for TLS. */
     public FakeNode(ServerCredentials credentials) {
-        server = started(
-                NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials));
+        server = started(NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.draw()), credentials));
         address = "127.0.0.1:" + server.getPort();
     }
 

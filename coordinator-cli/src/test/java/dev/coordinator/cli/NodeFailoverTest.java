@@ -2,7 +2,9 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
+import com.google.rpc.RetryInfo;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.GetPoolRequest;
@@ -83,10 +85,14 @@ class NodeFailoverTest {
 
     @Test
     void withoutALeaderEveryNodeIsListed() {
-        one.refuses(PoolServiceGrpc.getGetPoolMethod(), noLeader());
+        RetryInfo afterTheTimeout =
+                RetryInfo.newBuilder().setRetryDelay(Durations.fromMinutes(1)).build();
+        one.refuses(
+                PoolServiceGrpc.getGetPoolMethod(),
+                FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER"), afterTheTimeout));
         two.close();
 
-        golden.check(4, cli.run("pool", "orders", "--timeout", "200ms"));
+        golden.check(4, cli.run("pool", "orders", "--timeout", "20s"));
     }
 
     @Test
@@ -121,7 +127,7 @@ class NodeFailoverTest {
         one.neverAnswers(LeaseServiceGrpc.getCheckInMethod());
         standbyAt(two);
 
-        golden.check(4, cli.run("check-in", "orders", "app-1", "--timeout", "1s"));
+        golden.check(4, cli.run("check-in", "orders", "app-1", "--timeout", "6s"));
         assertThat(two.requests(CheckInRequest.class)).isEmpty();
     }
 

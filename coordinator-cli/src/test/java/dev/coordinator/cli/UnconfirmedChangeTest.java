@@ -32,7 +32,7 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
         one.refuses(ClusterOperationsServiceGrpc.getAddNodeMethod(), follows);
         two.neverAnswers(ClusterOperationsServiceGrpc.getAddNodeMethod());
 
-        Result result = cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "1s");
+        Result result = cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "5s");
 
         assertThat(result.err()).contains(two.address());
         golden.check(4, result);
@@ -46,7 +46,7 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
         two.refuses(ClusterOperationsServiceGrpc.getAddNodeMethod(), follows);
         golden.replace("(stderr:   127\\S+: .*\n)+", "stderr:   NODES AND REASONS\n");
 
-        golden.check(4, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "1s"));
+        golden.check(4, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "5s"));
     }
 
     @Test
@@ -76,7 +76,7 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 FakeNode.refusal(Code.NOT_FOUND, "there is no node n3", FakeNode.reason("UNKNOWN_NODE")));
 
-        golden.check(4, cli.run("cluster", "remove", "n3", "--timeout", "1s"));
+        golden.check(4, cli.run("cluster", "remove", "n3", "--timeout", "5s"));
     }
 
     @Test
@@ -98,7 +98,7 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
     @Test
     void anUnconfirmedChangeOfAPoolHasAnUnknownOutcome() {
         one.neverAnswers(PoolOperationsServiceGrpc.getPauseMethod());
-        golden.check(4, cli.run("pause", "orders", "--timeout", "200ms"));
+        golden.check(4, cli.run("pause", "orders", "--timeout", "4s"));
 
         one.answers(PoolOperationsServiceGrpc.getPauseMethod(), question -> PauseResponse.getDefaultInstance());
         assertThat(cli.run("pause", "orders").status()).isZero();

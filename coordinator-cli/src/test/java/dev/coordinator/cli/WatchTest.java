@@ -67,7 +67,7 @@ class WatchTest {
             String address = "127.0.0.1:" + silent.getLocalPort();
 
             golden.check(4, cli.run("watch", "--endpoints", address, "--timeout", "200ms"));
-            assertThat(cli.run("watch", "--endpoints", address + "," + one.address(), "--timeout", "2s")
+            assertThat(cli.run("watch", "--endpoints", address + "," + one.address(), "--timeout", "6s")
                             .out())
                     .contains("orders", "app-1");
         }

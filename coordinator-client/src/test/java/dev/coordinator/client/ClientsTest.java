@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -64,6 +66,7 @@ final class ClientsTest {
                         name -> " *--- PASS: TestConformance/" + Pattern.quote(name.replace(' ', '_')) + " .*"));
     }
 
+    @Execution(ExecutionMode.CONCURRENT) // They mostly wait.
     @ParameterizedTest
     @MethodSource
     void clientPassesItsTestsAndAllCases(Language language) throws Exception {
@@ -79,7 +82,7 @@ final class ClientsTest {
                 .put("GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
         builder.environment().put("GOPROXY", "off");
         Process process = builder.start();
-        if (!process.waitFor(3, TimeUnit.MINUTES)) {
+        if (!process.waitFor(5, TimeUnit.MINUTES)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
         }

@@ -143,7 +143,7 @@ final class CoordinatorTest {
     @Test
     void clientSwitchesFromSilentAndUnreachableNodesToOneThatResponds() throws Exception {
         try (FakeNode silent = new FakeNode();
-                Coordinator coordinator = connect(silent.endpoint(), unreachable(), node.endpoint())) {
+                Coordinator coordinator = connectImpatiently(silent.endpoint(), unreachable(), node.endpoint())) {
             node.script = grant(7, 100_000);
 
             coordinator.join(MEMBER, listener);
@@ -158,7 +158,7 @@ final class CoordinatorTest {
         node.script = request -> request.getSeq() == 1
                 ? Optional.empty()
                 : withShortInterval(Scenario.standby()).apply(request);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = connectImpatiently(node.endpoint())) {
             coordinator.join(MEMBER, listener);
             FakeNode.taken(node.sessions);
 
@@ -188,7 +188,7 @@ final class CoordinatorTest {
 
     @Test
     void leaseExpiresWithoutAResponse() throws InterruptedException {
-        node.script = grant(7, 500);
+        node.script = grant(7, 4_000);
         try (Coordinator coordinator = connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, listener);
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
@@ -372,7 +372,7 @@ final class CoordinatorTest {
 
     @Test
     void closingWithoutAnyNodeIsClean() throws IOException {
-        Coordinator coordinator = connect(unreachable());
+        Coordinator coordinator = connectImpatiently(unreachable());
         coordinator.join(MEMBER, listener);
 
         coordinator.close();
@@ -381,7 +381,14 @@ final class CoordinatorTest {
         assertThat(notified).isEmpty();
     }
 
+    /** No request is repeated because the machine pauses. */
     private static Coordinator connect(Endpoint... endpoints) {
+        return Coordinator.to(List.of(endpoints))
+                .attemptTimeout(Duration.ofSeconds(15))
+                .connect();
+    }
+
+    private static Coordinator connectImpatiently(Endpoint... endpoints) {
         return Coordinator.to(List.of(endpoints))
                 .attemptTimeout(Duration.ofSeconds(2))
                 .closeTimeout(Duration.ofSeconds(3))

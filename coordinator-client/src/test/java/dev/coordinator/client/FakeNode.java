@@ -106,8 +106,9 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Optional<CheckInResponse> response(CheckInRequest request) {
+        var current = script; // A test may change it as soon as it sees the request.
         checkIns.add(request);
-        return script.apply(request)
+        return current.apply(request)
                 .map(response -> response.toBuilder().setSeq(request.getSeq()).build());
     }
 

@@ -53,6 +53,7 @@ final class OutageLogTest {
 
     @BeforeEach
     void listen() {
+        BackgroundLog.flush(); // Lines of earlier tests.
         logger.addHandler(handler);
     }
 
@@ -64,7 +65,9 @@ final class OutageLogTest {
     @Test
     void wrongAddressIsLoggedOnceAndItsEndToo() throws Exception {
         int port = FreePorts.draw();
-        try (Coordinator coordinator = Coordinator.connect("127.0.0.1:" + port)) {
+        try (Coordinator coordinator = Coordinator.to(Endpoint.parseAll("127.0.0.1:" + port))
+                .closeTimeout(Duration.ofMillis(100))
+                .connect()) {
             Membership billing = coordinator.join(MEMBER);
             await().atMost(PATIENCE).until(() -> !logged.isEmpty());
             assertThat(logged.get(0))
@@ -184,7 +187,7 @@ final class OutageLogTest {
         return CheckInResponse.newBuilder()
                 .setRole(Role.ROLE_PRIMARY)
                 .setEpoch(1)
-                .setLeaseValidMs(1_000)
+                .setLeaseValidMs(4_000)
                 .setNextCheckInMs(300)
                 .build();
     }

@@ -67,9 +67,9 @@ final class LabelPrimaryIT {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::respond);
         server.start();
-        InstalledTools.require("curl");
-        Files.writeString(folder.resolve("coordctl"), COORDCTL);
-        Files.setPosixFilePermissions(folder.resolve("coordctl"), PosixFilePermissions.fromString("rwx------"));
+        // The tests count requests, so none may time out because the machine pauses.
+        install("curl", "#!/bin/sh\nexec %s \"$@\" --max-time 50\n".formatted(InstalledTools.require("curl")));
+        install("coordctl", COORDCTL);
         Files.writeString(folder.resolve("token"), "s3cret");
         Files.writeString(folder.resolve("namespace"), "shop");
         Files.createFile(folder.resolve("ca.crt"));
@@ -144,6 +144,11 @@ final class LabelPrimaryIT {
         assertExits(1, "--hold");
 
         assertThat(requests).filteredOn(SET::equals).hasSize(10);
+    }
+
+    private void install(String program, String script) throws IOException {
+        Files.writeString(folder.resolve(program), script);
+        Files.setPosixFilePermissions(folder.resolve(program), PosixFilePermissions.fromString("rwx------"));
     }
 
     private static String patch(String pod, String value) {

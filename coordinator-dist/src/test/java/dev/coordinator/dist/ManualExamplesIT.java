@@ -247,6 +247,7 @@ final class ManualExamplesIT {
         if (!process.waitFor(90, SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
+            return new Unpacked.Ended(-1, "did not end: " + Files.readString(output));
         }
         return new Unpacked.Ended(process.exitValue(), Files.readString(output));
     }

@@ -62,7 +62,7 @@ final class Unpacked {
     Ended run(String... command) throws IOException, InterruptedException {
         Path log = Files.createTempFile(scratch, "log", ".txt");
         Process process = start(log, command);
-        if (!process.waitFor(60, TimeUnit.SECONDS)) {
+        if (!process.waitFor(4, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
         return new Ended(process.exitValue(), Files.readString(log));

@@ -34,10 +34,10 @@ final class JobSettingsTest {
     @CsvSource({
         "pool=a b, pool must be",
         "pool=/a, pool must be",
-        "limit=10, maxDuration must be",
-        "limit=0s, maxDuration must be",
-        "limit=366d, maxDuration must be",
-        "limit=soon, maxDuration must be"
+        "job.limit=10, maxDuration must be",
+        "job.limit=0s, maxDuration must be",
+        "job.limit=366d, maxDuration must be",
+        "job.limit=soon, maxDuration must be"
     })
     void invalidAttributeIsRejectedAlsoInALazyBean(String property, String problem) {
         local.withPropertyValues(property)
@@ -91,7 +91,7 @@ final class JobSettingsTest {
 
     @Test
     void runThatEndsInTimeIsNotInterruptedLater() {
-        local.withPropertyValues("limit=500ms").run(context -> {
+        local.withPropertyValues("job.limit=500ms").run(context -> {
             Reports reports = context.getBean(Reports.class);
             reports.end();
             reports.hang();
@@ -132,7 +132,7 @@ final class JobSettingsTest {
             inner.run();
         }
 
-        @PrimaryOnly(maxDuration = "${limit:50ms}")
+        @PrimaryOnly(maxDuration = "${job.limit:50ms}")
         void hang() {
             try {
                 mayEnd.acquire();

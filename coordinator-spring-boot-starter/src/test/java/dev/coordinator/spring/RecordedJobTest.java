@@ -68,7 +68,7 @@ final class RecordedJobTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"coordinator.stop-timeout=10ms, true", "limit=10ms, false"})
+    @CsvSource({"coordinator.stop-timeout=10ms, true", "job.limit=10ms, false"})
     void runThatReturnsAfterAnInterruptIsRepeated(String property, boolean release) {
         scheduling
                 .withUserConfiguration(Report.class)
@@ -188,7 +188,7 @@ final class RecordedJobTest {
                 job = "${name:report}",
                 catchUp = "${window:2h}",
                 repeatInterrupted = true,
-                maxDuration = "${limit:1h}")
+                maxDuration = "${job.limit:1h}")
         void write(Instant due, Epoch epoch) {
             starts.add(due + " in " + epoch);
             try {

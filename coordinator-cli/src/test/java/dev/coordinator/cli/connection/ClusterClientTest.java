@@ -121,7 +121,7 @@ final class ClusterClientTest {
     void aRequestTimesOut() {
         node.neverAnswers(PoolServiceGrpc.getListPoolsMethod());
 
-        try (ClusterClient clusterClient = cluster(node.address(), Duration.ofMillis(200))) {
+        try (ClusterClient clusterClient = cluster(node.address(), Duration.ofSeconds(4))) {
             assertThatThrownBy(() -> clusterClient.writeOnce(PoolServiceGrpc.getListPoolsMethod(), request("p")))
                     .isInstanceOfSatisfying(
                             OutcomeUnknownException.class,

@@ -19,8 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ProcessGroupRecordTest {
 
+    /** Programs of other tests on this machine must not match. */
+    private static final String POOL = "orders-" + ProcessHandle.current().pid();
+
     private static final Map<String, String> PROGRAM =
-            Map.of("COORDINATOR_POOL", "orders", "COORDINATOR_INSTANCE", "app-1", "COORDINATOR_REASON", "GRANTED");
+            Map.of("COORDINATOR_POOL", POOL, "COORDINATOR_INSTANCE", "app-1", "COORDINATOR_REASON", "GRANTED");
 
     @TempDir
     private Path directory;
@@ -43,7 +46,7 @@ class ProcessGroupRecordTest {
 
         kill(child);
         await().until(() -> record.liveProcesses().isEmpty());
-        assertThat(record.possibleSurvivor("orders", "app-1")).isEmpty();
+        assertThat(record.possibleSurvivor(POOL, "app-1")).isEmpty();
     }
 
     /** Its group is gone and its open files are closed: what is left is the environment. */
@@ -55,10 +58,10 @@ class ProcessGroupRecordTest {
         kill(record.group());
         await().until(() -> record.liveProcesses().isEmpty());
 
-        assertThat(record.possibleSurvivor("orders", "app-1"))
+        assertThat(record.possibleSurvivor(POOL, "app-1"))
                 .hasValueSatisfying(why -> assertThat(why).contains(Long.toString(child)));
-        assertThat(record.possibleSurvivor("orders", "app-10")).isEmpty();
-        assertThat(record.possibleSurvivor("orders2", "app-1")).isEmpty();
+        assertThat(record.possibleSurvivor(POOL, "app-10")).isEmpty();
+        assertThat(record.possibleSurvivor(POOL + "2", "app-1")).isEmpty();
     }
 
     @Test
@@ -83,9 +86,9 @@ class ProcessGroupRecordTest {
 
         assertThat(List.of(before, elsewhere, ended))
                 .allMatch(record -> record.liveProcesses().isEmpty());
-        assertThat(before.possibleSurvivor("orders", "app-1")).isEmpty();
-        assertThat(elsewhere.possibleSurvivor("orders", "app-1")).isPresent();
-        assertThat(ended.possibleSurvivor("orders", "app-1")).isEmpty();
+        assertThat(before.possibleSurvivor(POOL, "app-1")).isEmpty();
+        assertThat(elsewhere.possibleSurvivor(POOL, "app-1")).isPresent();
+        assertThat(ended.possibleSurvivor(POOL, "app-1")).isEmpty();
     }
 
     @Test

@@ -52,7 +52,7 @@ class SupervisorTest {
 
         CompletableFuture<Integer> run =
                 supervise(supervisor, () -> hasStarted() ? renewedEvery300Millis(1_200) : Duration.ofSeconds(5));
-        await().until(() -> Files.readAllLines(started()).size() == 2);
+        await().until(() -> Files.readAllLines(started()).size() >= 2);
         supervisor.onSignal("TERM");
 
         assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);

@@ -3,18 +3,28 @@ package dev.coordinator.client.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Checks after the tests of a class that no thread of a server, an executor, a database or the client is alive. */
-final class NothingLeftRunning implements AfterAllCallback {
+/** Checks that the tests of a class leave no thread of a server, an executor, a database or the client alive. */
+final class NothingLeftRunning implements BeforeAllCallback, AfterAllCallback {
 
     private static final List<String> OURS = List.of("HTTP-Dispatcher", "fencing-", "coordinator-", "MVStore", "H2 ");
+
+    private Set<Thread> earlier = Set.of();
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        earlier = Thread.getAllStackTraces().keySet();
+    }
 
     @Override
     public void afterAll(ExtensionContext context) throws InterruptedException {
         List<Thread> started = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !earlier.contains(thread))
                 .filter(thread -> OURS.stream().anyMatch(thread.getName()::startsWith))
                 .toList();
         for (Thread thread : started) {

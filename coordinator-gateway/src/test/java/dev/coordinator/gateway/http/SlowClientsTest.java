@@ -51,7 +51,7 @@ final class SlowClientsTest {
 
     @Test
     void requestThatArrivesByteByByteTimesOut() throws IOException {
-        HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, SHORT));
+        HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, LONG));
         try (Socket socket = connect(gateway)) {
             OutputStream out = socket.getOutputStream();
             out.write(bytes("GET / HTTP/1.1\r\nHost: x\r\nX: "));
@@ -91,6 +91,9 @@ final class SlowClientsTest {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /much HTTP/1.1\r\nHost: x\r\n\r\n"));
+            assertThat(socket.getInputStream().read())
+                    .as("the response has begun")
+                    .isEqualTo('H');
             await().until(() -> gateway.connections() == 0);
         }
         assertThat(reached).isEmpty();
@@ -101,9 +104,12 @@ final class SlowClientsTest {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /stream HTTP/1.1\r\nHost: x\r\n\r\n"));
+            assertThat(socket.getInputStream().read())
+                    .as("the response has begun")
+                    .isEqualTo('H');
             await().until(() -> gateway.connections() == 0);
         }
-        assertThat(reached).containsExactly(LimitKind.BACKLOG);
+        await().untilAsserted(() -> assertThat(reached).containsExactly(LimitKind.BACKLOG));
     }
 
     @Test

@@ -67,11 +67,13 @@ final class AlertRulesTest {
     /** Output of a successful run of promtool. */
     private String promtool(String verb, String what, Path file) throws IOException, InterruptedException {
         Path output = folder.resolve("promtool.txt");
-        Process process = new ProcessBuilder(InstalledTools.require("promtool").toString(), verb, what, file.toString())
+        ProcessBuilder builder = new ProcessBuilder(
+                        InstalledTools.require("promtool").toString(), verb, what, file.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (!process.waitFor(2, TimeUnit.MINUTES)) {
+                .redirectOutput(output.toFile());
+        builder.environment().put("GOGC", "800"); // Otherwise it mostly collects garbage.
+        Process process = builder.start();
+        if (!process.waitFor(5, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
         assertThat(process.exitValue()).as(Files.readString(output)).isZero();

@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -25,22 +26,33 @@ final class NonRejectingExecutorsTest {
     @Test
     void mostRecentlyUsedThreadRunsTheNextTask() {
         CountDownLatch all = new CountDownLatch(THREADS);
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < THREADS; i++) {
             pool.execute(() -> {
+                threads.add(Thread.currentThread());
                 all.countDown();
                 awaitUninterrupted(all);
             });
         }
         Set<Thread> workers = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < 20; i++) {
-            await().until(() -> pool.getActiveCount() == 0);
-            int before = i;
+            awaitIdle(threads, THREADS + i);
             pool.execute(() -> workers.add(Thread.currentThread()));
-            await().until(() -> pool.getCompletedTaskCount() == THREADS + before + 1);
         }
+        awaitIdle(threads, THREADS + 20);
 
         assertThat(pool.getPoolSize()).isEqualTo(THREADS);
         assertThat(workers).hasSize(1);
+    }
+
+    /** A thread counts its task as completed before it waits for the next. */
+    private void awaitIdle(Set<Thread> threads, int completedTasks) {
+        await().pollInterval(Duration.ofMillis(20))
+                .until(() -> pool.getCompletedTaskCount() == completedTasks
+                        && threads.stream()
+                                .map(Thread::getState)
+                                .allMatch(
+                                        state -> state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING));
     }
 
     @Test

@@ -282,9 +282,14 @@ final class RaftNodeTest {
 
     @Test
     void closedNodeLeavesNoThreadOfItsOwn() throws IOException {
+        // A node that failed to start in an earlier test keeps the shared timers open. They start threads on first use.
+        try (TestGroup first = TestGroup.startedOfThree(root.resolve("first"), NO_SNAPSHOT)) {
+            first.awaitEverywhere(first.appendMany("e", 10));
+        }
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
             group.awaitEverywhere(group.appendMany("e", 10));
+            group.stopAll();
         }
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(threadsOfNodes(before)).isEmpty());

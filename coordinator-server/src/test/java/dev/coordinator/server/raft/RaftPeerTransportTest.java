@@ -120,8 +120,11 @@ final class RaftPeerTransportTest {
             group.node(B).peers().serve((request, response) -> {
                 if (request.length > 6) {
                     throw new IllegalStateException("as the test asked");
+                } else if (request.length == 0) {
+                    response.send(request);
                 }
             });
+            assertThat(ask(group.node(A), B, "", LONG)).as("connects").isEqualTo("answered ");
 
             assertThat(ask(group.node(A), B, "silent", Duration.ofMillis(300))).isEqualTo("unknown");
             assertThat(ask(group.node(A), B, "failing", LONG)).isEqualTo("unknown");

@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.NodeManager;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -28,10 +29,16 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Nodes of one Raft group in this process, on loopback. */
+/**
+ * Nodes of one Raft group in this process, on loopback. Elections are fast, but a leader that {@link #awaitLeader} has
+ * seen outlasts a pause of the machine.
+ */
 final class TestGroup implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration TOLERATED_PAUSE = Duration.ofSeconds(5);
 
     private final String clusterId = UUID.randomUUID().toString();
     private final Path root;
@@ -136,7 +143,7 @@ final class TestGroup implements AutoCloseable {
                 address(node),
                 members,
                 Optional.ofNullable(tls.get(node)),
-                Duration.ofMillis(500),
+                ELECTION_TIMEOUT,
                 Duration.ofHours(1),
                 snapshotEntries);
     }
@@ -158,6 +165,7 @@ final class TestGroup implements AutoCloseable {
     void stop(NodeId node) {
         RaftNode leaving = running.remove(node);
         if (leaving != null) {
+            expectElectionIfLeading(node);
             stateMachine(node).unblock();
             leaving.close();
         }
@@ -165,7 +173,27 @@ final class TestGroup implements AutoCloseable {
 
     /** Stops a node that chooses no successor, so that the others hold an election. */
     void stopAbruptly(NodeId node) {
+        expectElectionIfLeading(node);
         Optional.ofNullable(running.remove(node)).orElseThrow().stop();
+    }
+
+    private void expectElectionIfLeading(NodeId node) {
+        if (stateMachine(node).leading().isPresent()) {
+            members.keySet().forEach(this::expectElection);
+        }
+    }
+
+    /** Lets the node stand for election as soon as it misses its leader. */
+    void expectElection(NodeId node) {
+        tolerateSilence(node, ELECTION_TIMEOUT);
+    }
+
+    /** Changes no timer, so that heartbeats stay frequent. */
+    private void tolerateSilence(NodeId node, Duration silence) {
+        NodeManager.getInstance().getNodesByGroupId(settings(node).group()).stream()
+                .filter(each -> PeerAddressResolver.nodeIdOf(each.getNodeId().getPeerId())
+                        .equals(Optional.of(node)))
+                .forEach(each -> each.getOptions().setElectionTimeoutMs(Math.toIntExact(silence.toMillis())));
     }
 
     /** Stops all nodes at once, so that none waits for a quorum of nodes that stopped before it. */
@@ -199,9 +227,11 @@ final class TestGroup implements AutoCloseable {
 
     /** The only running node that leads according to its state machine, once all running nodes follow it. */
     NodeId awaitLeader() {
-        return await().atMost(TIMEOUT)
+        NodeId leader = await().atMost(TIMEOUT)
                 .until(this::agreedLeader, Optional::isPresent)
                 .orElseThrow();
+        running.keySet().forEach(node -> tolerateSilence(node, TOLERATED_PAUSE));
+        return leader;
     }
 
     private Optional<NodeId> agreedLeader() {
@@ -258,8 +288,10 @@ final class TestGroup implements AutoCloseable {
                                 () -> assertThat(stateMachine(node).entries()).isEqualTo(entries)));
     }
 
+    /** Without a handover, for which a leader would wait in vain. */
     @Override
     public void close() {
-        stopAll();
+        recordingStateMachines.values().forEach(RecordingStateMachine::unblock);
+        running.keySet().parallelStream().forEach(this::stopAbruptly);
     }
 }

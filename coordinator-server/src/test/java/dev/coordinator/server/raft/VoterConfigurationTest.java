@@ -14,6 +14,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
+import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,13 +180,17 @@ final class VoterConfigurationTest {
             NodeId removed = group.someFollower();
             assertThat(outcome(done -> leader(group).removeVoter(memberOf(group, removed, StorageId.FIRST), done)))
                     .isEmpty();
-            NodeId leader = new NodeId(leaderOf(group).value());
+            NodeId leader = leaderOf(group);
+            Term term = group.stateMachine(leader).leading().orElseThrow();
 
-            List<String> entries = group.appendMany("e", 10);
+            group.expectElection(removed);
+            await().atMost(TestGroup.TIMEOUT)
+                    .until(() -> group.node(removed).status().leader().isEmpty());
 
+            assertThat(group.append(leader, term, "e").outcome()).isEqualTo("applied");
             assertThat(leaderOf(group)).isEqualTo(leader);
             assertThat(voters(group).storageIds()).hasSize(2).doesNotContainKey(removed);
-            assertThat(group.stateMachine(leader).entries()).isEqualTo(entries);
+            assertThat(group.stateMachine(leader).entries()).containsExactly("e");
         }
     }
 

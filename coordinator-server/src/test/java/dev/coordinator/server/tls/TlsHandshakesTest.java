@@ -1,7 +1,6 @@
 package dev.coordinator.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.EventLoops;
@@ -20,12 +19,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -174,7 +173,11 @@ final class TlsHandshakesTest {
         }
         echo(1);
 
-        await().atMost(Duration.ofSeconds(2)).until(() -> !handshakes.isCrowded());
+        // Counts turns of the thread instead of time, because handshakes also stop counting after some seconds.
+        for (int turn = 0; turn < 1_000 && handshakes.isCrowded(); turn++) {
+            handshakes.group().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).sync();
+        }
+        assertThat(handshakes.isCrowded()).isFalse();
     }
 
     /** A resumed session presents no certificate, so it must not outlive that of the client by much. */

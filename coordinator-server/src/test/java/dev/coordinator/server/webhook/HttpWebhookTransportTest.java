@@ -218,7 +218,7 @@ final class HttpWebhookTransportTest {
             exchange.getResponseBody().flush();
             end.orTimeout(30, TimeUnit.SECONDS).exceptionally(late -> null).join();
         })) {
-            DeliveryResult deliveryResult = send(sender(receiver.url(), Duration.ofMillis(300), secret("s", NEW)));
+            DeliveryResult deliveryResult = send(sender(receiver.url(), Duration.ofSeconds(4), secret("s", NEW)));
             end.complete(null);
 
             assertThat(deliveryResult).isEqualTo(DeliveryResult.ofStatus(200, Duration.ZERO));
