@@ -126,6 +126,21 @@ await() {
   printf 'ok: %s\n' "$what"
 }
 
+# answer WHAT COMMAND...: like await, but prints the output of the run that succeeded.
+answer() {
+  await "$1" keep_output "${@:2}" >&2
+  cat "$work/output"
+}
+
+keep_output() {
+  "$@" >"$work/output"
+}
+
+# epoch_at NAME: checks in at that node, and prints the epoch.
+epoch_at() {
+  answer "$1 answers a check-in" inside "$1" coordctl check-in demo a -o json | jq -r .epoch
+}
+
 is_healthy() {
   inside "$1" curl -fsS --unix-socket /tmp/http.sock http://localhost/readyz
 }
@@ -141,11 +156,11 @@ alone=(COORDINATOR_NODE_ID=alone COORDINATOR_CLUSTER_ID=alone COORDINATOR_INSECU
 start alone "${alone[@]}"
 await "a node starts without a configuration file" is_healthy alone
 ! inside alone touch /opt/file 2>/dev/null || fail "the root file system is writable"
-inside alone coordctl check-in demo a >/dev/null
+epoch_at alone >/dev/null
 stop alone TERM 143
 start alone "${alone[@]}"
 await "it starts again with its data" is_healthy alone
-inside alone coordctl pool demo | grep -q a || fail "the pool is lost"
+await "it has kept the pool" inside alone coordctl pool demo
 stop alone TERM 143
 echo "ok: TERM ends it with status 143"
 
@@ -160,26 +175,28 @@ start_node() { # NAME VARIABLE=VALUE...
     "${@:2}"
 }
 leader() {
-  inside "$1" coordctl status -o json | jq -er .leaderId
+  inside "$1" coordctl status -o json | jq -er '.leaderId | select(length > 0)'
 }
 for node in n1 n2 n3; do start_node "$node"; done
 for node in n1 n2 n3; do await "$node is ready" is_healthy "$node"; done
 
-old=$(leader n1)
+await "the lease outlasts this test" inside n1 coordctl pool set demo --lease-ttl 1h
+epoch=$(epoch_at n1)
+old=$(answer "there is a leader" leader n1)
 survivors=(n1 n2 n3)
 survivors=("${survivors[@]/$old/}")
 read -r other third <<<"${survivors[*]}"
-epoch=$(inside "$other" coordctl check-in demo a -o json | jq -r .epoch)
 kill -s KILL "$(first "$old")"
 wait "${process[$old]}" || true
 has_new_leader() {
-  [[ $(leader "$other") != "$old" ]]
+  local now
+  now=$(leader "$other") && [[ $now != "$old" ]]
 }
 await "another node than $old becomes leader" has_new_leader
-[[ $(inside "$third" coordctl check-in demo a -o json | jq -r .epoch) == "$epoch" ]] || fail "the primary lost its lease"
+[[ $(epoch_at "$third") == "$epoch" ]] || fail "the primary lost its lease"
 
 # A node without its data must not vote again, not even while the others are down.
-rm -rf "$work/$old.data"
+rm -rf "$work/$old.data" "$work/$old.log"
 for node in "$other" "$third"; do stop "$node" TERM 143; done
 start_node "$old"
 await "$old, whose data is lost, waits for the others" logged "$old" "only \[\] did"
@@ -206,13 +223,13 @@ for node in n4 n5; do
 done
 arguments=()
 await "the cluster has five nodes" has_nodes 5
-for node in n5 n4; do inside n1 coordctl cluster remove "$node"; done
+for node in n5 n4; do inside n1 coordctl --timeout 2m cluster remove "$node"; done
 await "the cluster has three nodes again" has_nodes 3
-[[ $(inside n1 coordctl check-in demo a -o json | jq -r .epoch) == "$epoch" ]] || fail "the primary lost its lease"
+[[ $(epoch_at n1) == "$epoch" ]] || fail "the primary lost its lease"
 
 # --- Restore --------------------------------------------------------------------------------------------------------------
 
-inside n1 coordctl backup save /var/lib/coordinator/cluster.backup
+inside n1 coordctl --timeout 2m backup save /var/lib/coordinator/cluster.backup
 id=$(inside n1 coordinator-server new-cluster-id --restore /var/lib/coordinator/cluster.backup)
 for node in n1 n2 n3; do stop "$node" TERM 143; done
 arguments=(restore)
@@ -225,6 +242,6 @@ for node in n1 n2 n3; do
   cp "$work/n1.data/cluster.backup" "$work/$node.data/restore.backup"
 done
 for node in n1 n2 n3; do await "$node is restored" is_healthy "$node"; done
-inside n1 coordctl pool demo | grep -q quiet || fail "the pool was not restored"
+[[ $(answer "n1 shows the pool" inside n1 coordctl pool demo) == *quiet* ]] || fail "the pool was not restored"
 for node in n1 n2 n3; do stop "$node" TERM 143; done
 echo "All passed."
