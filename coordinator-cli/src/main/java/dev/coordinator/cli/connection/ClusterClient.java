@@ -298,7 +298,20 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void close() {
         connections.values().forEach(connection -> connection.channel().shutdownNow());
+        awaitChannels();
         stopEventLoop();
+    }
+
+    /** A channel that is still connecting would print a stack trace if its event loop ended first. */
+    private void awaitChannels() {
+        long end = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        try {
+            for (NodeConnection connection : connections.values()) {
+                connection.channel().awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**
