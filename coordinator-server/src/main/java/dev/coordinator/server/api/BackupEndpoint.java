@@ -97,6 +97,11 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         queries.read(consistency, LeaseStateMachine::time, new StateReader.ReadCallback<>() {
             @Override
             public void succeeded(long logIndex, ClusterTime time) {
+                if (logIndex == 0) {
+                    // A new node has no state until a leader has reached it.
+                    failed(CommandFailure.NO_LEADER);
+                    return;
+                }
                 try {
                     writers.execute(() -> send(consistency, stream));
                 } catch (RejectedExecutionException stopping) {

@@ -100,6 +100,12 @@ final class BackupTest {
     }
 
     @Test
+    void nodeThatHasAppliedNothingSendsTheClientElsewhere() {
+        assertThat(TestNode.info(rejection(Consistency.CONSISTENCY_STALE)).getReason())
+                .isEqualTo("NO_LEADER");
+    }
+
+    @Test
     void unknownConsistencyIsRejected() {
         Status status = TestNode.statusOf(
                 () -> save(SaveBackupRequest.newBuilder().setConsistencyValue(9).build()));
