@@ -67,7 +67,7 @@ class ClusterTest extends ThreeNodeTestCase {
                 FakeNode.refusal(Code.FAILED_PRECONDITION, "nobody answers at h:2", FakeNode.reason("NOT_REACHED")));
 
         golden.check(5, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "6s"));
-        assertThat(two.requests(AddNodeRequest.class)).hasSizeBetween(2, 13);
+        assertThat(two.requests(AddNodeRequest.class)).hasSizeBetween(2, 6_000 / 400);
     }
 
     @Test
