@@ -31,8 +31,9 @@ const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
  *
  * @template T
  * @param {() => Promise<T>} request
+ * @param {() => boolean} isStopped
  */
-async function patiently(request) {
+async function patiently(request, isStopped = () => false) {
   const began = performance.now();
   while (true) {
     try {
@@ -42,6 +43,9 @@ async function patiently(request) {
         throw failure;
       }
       await delay(RETRY_MS);
+      if (isStopped()) {
+        throw failure;
+      }
     }
   }
 }
@@ -197,6 +201,7 @@ async function finish(run, pool) {
   const path = `pools/${encodeName(pool)}`;
   const began = performance.now();
   let hasSwitched = false;
+  let refusal = '';
   let rounds = 0;
   while (!run.isStopped) {
     const [step] = (await preview({ label: run.label, undo: run.undo, pool, drained_labels: run.drainedLabels })).steps;
@@ -204,13 +209,17 @@ async function finish(run, pool) {
     if (kind === '' || kind === 'SKIP') {
       return step?.text ?? '';
     }
+    if (run.isStopped) {
+      break;
+    }
     if (kind === 'SWITCH_OVER' && !hasSwitched) {
       hasSwitched = true;
-      await patiently(() => post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] })).catch(unlessChanged);
+      const switchOver = () => post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
+      refusal = await patiently(switchOver, () => run.isStopped).then(() => '', refusalByState);
     } else if (kind === 'WAIT' && performance.now() - began < 2 * Number(step.withinMs)) {
       await delay(POLL_MS);
     } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
-      return 'the primary did not hand over';
+      return refusal || 'the primary did not hand over';
     } else if (rounds++ === MAX_ROUNDS) {
       return 'it keeps changing';
     } else if (kind === 'UNCORDON') {
@@ -223,14 +232,16 @@ async function finish(run, pool) {
 }
 
 /**
- * Ignores a rejection by the state of the pool, which an unconfirmed attempt may have changed. The next step shows it.
+ * Returns the text of a rejection by the state of the pool. An unconfirmed attempt may have changed that state, so the
+ * next step decides whether it matters.
  *
  * @param {unknown} failure
  */
-function unlessChanged(failure) {
+function refusalByState(failure) {
   if (!(failure instanceof ApiError) || failure.status !== 400 || failure.reason === 'INVALID_FIELD') {
     throw failure;
   }
+  return messageOf(failure);
 }
 
 /**
@@ -245,7 +256,7 @@ async function cordon(run, path, step) {
   await operate(run, path, step, 'cordon');
   /** @type {{instances: Instance[]}} */
   const { instances } = await patiently(() => get(`${path}/instances`, { page_size: MAX_INSTANCES }));
-  const able = instances.filter((each) => each.live && each.electable && !each.left);
+  const able = instances.filter((each) => each.live && each.electable && !each.left && !each.eviction);
   const tookTheLast = able.every((each) => each.cordon) && able.some((each) => step.instanceIds.includes(each.instanceId));
   if (tookTheLast) {
     await operate(run, path, step, 'uncordon');
