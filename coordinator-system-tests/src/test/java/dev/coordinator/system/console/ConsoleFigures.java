@@ -10,6 +10,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,7 +23,7 @@ final class ConsoleFigures {
     private static final int POOLS = 100_000;
     private static final int LOADS = 5;
 
-    /** Notes the start of the scripts, the first frame with rows, and the first with the sorted and counted result. */
+    /** Notes the start of the scripts, the first frame with data, and the first with the result of the pass over all pools. */
     private static final String STOPWATCH = """
             window.times = {};
             const note = (name) => {
@@ -33,8 +34,8 @@ final class ConsoleFigures {
             };
             addEventListener('DOMContentLoaded', () => { times.scripts = Math.round(performance.now()); });
             new MutationObserver(() => {
-              if (document.querySelector('#pools tbody tr')) note('rows');
-              if (document.getElementById('summary')?.textContent.includes('of 100,000 pools')) note('sorted');
+              if (document.querySelector('#pools tbody tr, .overview .totals')) note('data');
+              if (document.querySelector('#summary, .overview .totals')?.textContent.includes('100,000 pools')) note('complete');
             }).observe(document, { subtree: true, childList: true, characterData: true });
             """;
 
@@ -43,19 +44,21 @@ final class ConsoleFigures {
         try (Browser browser = Browser.open(folder);
                 TestNode node = ClusterSpec.nodes(1).withJavaOptions("-Xmx1g").startOne(folder)) {
             register(node);
-            long[] rows = new long[LOADS];
-            for (int load = 0; load < LOADS; load++) {
-                browser.devtools("Network.clearBrowserCache", "{}");
-                browser.goWith(STOPWATCH, node.url() + "/#/pools");
-                browser.awaitThat("times.rows && times.sorted");
-                rows[load] = browser.run("return times.rows").getAsLong();
-                System.out.println("FIGURE console.100000-pools.ms " + browser.run("return times"));
+            for (String page : List.of("/#/", "/#/pools")) {
+                long[] data = new long[LOADS];
+                for (int load = 0; load < LOADS; load++) {
+                    browser.devtools("Network.clearBrowserCache", "{}");
+                    browser.goWith(STOPWATCH, node.url() + page);
+                    browser.awaitThat("times.data && times.complete");
+                    data[load] = browser.run("return times.data").getAsLong();
+                    System.out.println("FIGURE console.100000-pools.ms " + page + " " + browser.run("return times"));
+                }
+                assertThat(browser.log()).isEmpty();
+                Arrays.sort(data);
+                assertThat(data[LOADS / 2])
+                        .as("median time until %s shows data, in ms", page)
+                        .isLessThan(1_000);
             }
-            assertThat(browser.log()).isEmpty();
-            Arrays.sort(rows);
-            assertThat(rows[LOADS / 2])
-                    .as("median time until the first rows, in ms")
-                    .isLessThan(1_000);
         }
     }
 
