@@ -360,6 +360,13 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise the first node of a test sets them, to a folder that is gone for later tests. -->
+          <systemPropertyVariables>
+            <io.netty.native.workdir>${project.build.directory}</io.netty.native.workdir>
+            <jna.tmpdir>${project.build.directory}</jna.tmpdir>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>default-test</id>

@@ -23,8 +23,12 @@ import org.junit.jupiter.api.Test;
 /** Changes whose response is lost. */
 class UnconfirmedChangeTest extends ThreeNodeTestCase {
 
-    private final StatusRuntimeException follows =
-            FakeNode.refusal(Code.UNAVAILABLE, "only the node that leads can do this", FakeNode.reason("NOT_LEADER"));
+    /** With a delay that leaves time for only one round. */
+    private final StatusRuntimeException follows = FakeNode.refusal(
+            Code.UNAVAILABLE,
+            "only the node that leads can do this",
+            FakeNode.reason("NOT_LEADER"),
+            RetryInfo.newBuilder().setRetryDelay(Durations.fromMinutes(1)).build());
 
     @Test
     void aChangeThatTheLeaderDoesNotConfirmHasAnUnknownOutcome() {
