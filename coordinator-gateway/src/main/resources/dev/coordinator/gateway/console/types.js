@@ -19,7 +19,7 @@
  *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string}} Pool
  * @typedef {{instanceId: string, role: string, live: boolean, fresh: boolean, left: boolean, priority: number,
  *   electable: boolean, address: string, labels: Record<string, string>, lastCheckInAgoMs: string,
- *   cordon?: Suspension}} Instance
+ *   cordon?: Suspension, eviction?: object}} Instance
  * @typedef {{instanceId: string, epoch: string, startMs: string, endMs: string, silentFromMs: string,
  *   endCause: string}} Term
  * @typedef {{terms: Term[], wallTimeMs: string, mayReadCheckpoints: boolean}} Timeline
