@@ -180,6 +180,20 @@ final class PeerTlsTest {
     }
 
     @Test
+    void nodesCanConnectAfterAnotherOneWasRemoved() throws Exception {
+        hosts = List.of("127.0.0.1", "n9.example");
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        assertReached(client(Optional.of(ofAnotherHost())), there);
+
+        hosts = List.of("127.0.0.1");
+        servers.forEach(server -> server.disconnectFormerNodes(true));
+
+        assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
+        hosts = List.of("127.0.0.1", "n9.example");
+        assertReached(client(Optional.of(ofAnotherHost())), there);
+    }
+
+    @Test
     void clientCertificateOfTheSameAuthorityIsRejected() throws Exception {
         ListenerTls node = tls(authority.node("n1"), "n1");
         ListenerTls client = tlsWithoutRole(

@@ -23,7 +23,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -112,9 +111,18 @@ public final class PeerServer implements RpcServer {
                 admittedCertificates.put(certificate, true);
             } else if (wasKnown || knowsRoster) {
                 admittedCertificates.remove(certificate);
-                ChannelGroupFuture unused = connections.close(channel -> isOf(certificate, channel));
+                disconnect(certificate);
             }
         });
+    }
+
+    /** One by one: after any close of the group itself, that closes every connection that is added to it. */
+    private void disconnect(X509Certificate certificate) {
+        for (Channel channel : connections) {
+            if (isOf(certificate, channel)) {
+                ChannelFuture unused = channel.close();
+            }
+        }
     }
 
     private static boolean isOf(X509Certificate certificate, Channel channel) {
