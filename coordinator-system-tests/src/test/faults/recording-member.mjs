@@ -33,7 +33,7 @@ async function write(pool, lease) {
       if (!(error instanceof CheckpointError)) throw error;
       console.error(error.message);
     }
-    await sleep(150);
+    await sleep(300);
   }
 }
 

@@ -64,7 +64,7 @@ func (r *recorder) write(ctx context.Context, epoch uint64) {
 		} else {
 			r.record(monotonic(), epoch, "confirmed "+name+"="+value)
 		}
-		time.Sleep(150 * time.Millisecond)
+		time.Sleep(300 * time.Millisecond)
 	}
 }
 

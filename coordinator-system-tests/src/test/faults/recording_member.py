@@ -28,7 +28,7 @@ def write(pool: str, lease: Lease) -> None:
             record(time.monotonic_ns(), pool, lease, f"confirmed {name}={value}")
         except CheckpointError as unconfirmed:
             logging.info("%s", unconfirmed)
-        lease.wait(0.15)
+        lease.wait(0.3)
 
 
 def work(pool: str, lease: Lease) -> None:

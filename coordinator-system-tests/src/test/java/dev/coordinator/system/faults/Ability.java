@@ -73,11 +73,12 @@ enum Ability {
             }
             case CLOCKS -> {
                 InstalledTools.require("gcc");
+                InstalledTools.require(Files.exists(Path.of("/usr/include/dlfcn.h")), "libc6-dev");
                 Files.copy(
                         SOURCES.resolve("clock/skewed_clock.c"),
                         folder.resolve("skewed_clock.c"),
                         StandardCopyOption.REPLACE_EXISTING);
-                tryScript(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
+                Shell.run(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
             }
             case PYTHON -> InstalledTools.require("python3");
             case NODE -> InstalledTools.require("node");
@@ -87,12 +88,8 @@ enum Ability {
 
     private static void tryInNamespaces(Path folder, String script) throws IOException, InterruptedException {
         NetworkNamespace.requireRight();
-        tryScript(folder, String.join(" ", FaultRun.NEW_NAMESPACES) + " sh -ec '" + script + "'");
-    }
-
-    private static void tryScript(Path folder, String script) throws InterruptedException {
         try {
-            Shell.run(folder, script);
+            Shell.run(folder, String.join(" ", FaultRun.NEW_NAMESPACES) + " sh -ec '" + script + "'");
         } catch (IOException failed) {
             Assumptions.abort(failed.toString());
         }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The fixed runs of every build. {@link FaultCampaign} has the long ones. */
 final class FaultsIT {
 
+    /** The change of membership is from seed 11: with TLS and a host per node, no node could connect after a removal. */
     @Test
     void guaranteesHoldThroughFaultsOfEachKind() throws Exception {
         passes("tour", """
@@ -24,6 +25,7 @@ final class FaultsIT {
             GREY_LEADER:2
             BLOCKED_OUTPUT:0
             HUNG_DISK:2
+            MEMBERSHIP_CHANGE:0
             KILL_PRIMARY+KILL_LEADER:1
             POWER_CUT:0
             """);
@@ -38,7 +40,8 @@ final class FaultsIT {
 
         // A defect shows only if a request meets it, and a loaded machine sends few.
         for (int turn = 0; turn < 3 && !missed.isEmpty(); turn++) {
-            Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn));
+            Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn)
+                    + (missed.contains(Property.CHECK_INS_SUCCEED) ? " HUNG_DISK:1" : ""));
             missed.removeAll(FaultRun.of("planted", plan, release).violated());
         }
 

@@ -2,6 +2,7 @@ package dev.coordinator.system.faults;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.jna.NativeLong;
 import dev.coordinator.system.harness.NetworkNamespace;
@@ -82,6 +83,7 @@ final class Network {
         void close() throws IOException, InterruptedException {
             impaired.remove(this);
             changeRoutes("del", links);
+            checkRoutes();
         }
     }
 
@@ -136,6 +138,7 @@ final class Network {
         changeRoutes("add", links);
         Impaired added = new Impaired(links, how);
         impaired.add(added);
+        checkRoutes();
         return added;
     }
 
@@ -147,6 +150,25 @@ final class Network {
                         .formatted(verb, link.from(), address(link.to())))
                 .collect(joining());
         Shell.run(folder, "ip -batch - <<END\n" + rules + "END");
+    }
+
+    /** Asks the kernel for the route of each link between hosts. The impaired ones, and no others, must lead here. */
+    private void checkRoutes() throws IOException, InterruptedException {
+        List<Link> links = List.copyOf(Link.between(hosts.keySet(), hosts.keySet()));
+        String questions = links.stream()
+                .map(link -> "route get %s from %s iif host%d%n"
+                        .formatted(address(link.to()), address(link.from()), link.from()))
+                .collect(joining());
+        List<String> routes = Shell.run(folder, "ip -oneline -batch - <<END\n" + questions + "END")
+                .lines()
+                .toList();
+        assertThat(routes).hasSameSizeAs(links);
+        for (int at = 0; at < links.size(); at++) {
+            Link link = links.get(at);
+            assertThat(routes.get(at).contains("dev impaired"))
+                    .as("whether %s is diverted: %s", link, routes.get(at))
+                    .isEqualTo(impaired.stream().anyMatch(each -> each.links.contains(link)));
+        }
     }
 
     private void forward() {

@@ -1,6 +1,7 @@
 package dev.coordinator.system.faults;
 
 import dev.coordinator.system.faults.Network.Link;
+import dev.coordinator.system.faults.check.Availability;
 import dev.coordinator.system.faults.check.Event.ClientFault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,6 +22,8 @@ final class NetworkFaults {
     private static final int SMALL_PACKET_BYTES = 300;
 
     private static final int CONNECTIONS_PER_WAVE = 500;
+
+    private static final Duration SEVERAL_ELECTIONS = Duration.ofSeconds(3);
 
     private NetworkFaults() {}
 
@@ -92,7 +95,7 @@ final class NetworkFaults {
         return cut(stage, Link.between(order.subList(0, half), order.subList(half, 2 * half)));
     }
 
-    /** Any node may lead, and then only it and its neighbours serve. The check of leases still applies. */
+    /** Any node may lead, and then only it and its neighbours serve. Returns when one has served. */
     static AutoCloseable ring(Stage stage) throws IOException, InterruptedException {
         List<Integer> order = stage.leaderFirst();
         Set<Link> links = new HashSet<>();
@@ -100,7 +103,12 @@ final class NetworkFaults {
             links.addAll(Link.between(Set.of(order.get(i)), Set.of(order.get((i + 2) % order.size()))));
         }
         stage.impair(stage.all);
-        return cut(stage, links);
+        AutoCloseable cut = cut(stage, links);
+        long settled = System.nanoTime() + SEVERAL_ELECTIONS.toNanos();
+        Threads.awaiting("a check-in at any node of the ring")
+                .atMost(Availability.BOUND)
+                .until(() -> stage.all.stream().anyMatch(node -> stage.probes.hasServed(node, settled)));
+        return cut;
     }
 
     private static AutoCloseable cut(Stage stage, Set<Link> links) throws IOException, InterruptedException {

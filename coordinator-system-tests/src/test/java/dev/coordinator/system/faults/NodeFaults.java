@@ -2,6 +2,7 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Range;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.system.faults.check.LeaseChecks;
@@ -15,13 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** Faults of the processes of nodes, and of their clocks. */
 final class NodeFaults {
 
     /** A pipe with 64 KiB is full before that, because writes don't fill all its pages. */
     private static final int FULL_PIPE_BYTES = 48 << 10;
+
+    /** More than two clocks can differ by rounding. */
+    private static final long ROUNDING_MILLIS = 10;
 
     private NodeFaults() {}
 
@@ -122,31 +125,45 @@ final class NodeFaults {
         };
     }
 
+    /** Returns when each node reports a time that its clock could not have shown without the jump. */
     static AutoCloseable jumpClocks(Stage stage) {
-        changeClocks(stage, clock -> clock.jump(Duration.ofSeconds(eitherWay(stage, 5 + stage.random.nextInt(7_200)))));
+        List<Duration> before = stage.clocks.stream().map(SkewedClock::offset).toList();
+        stage.clocks.forEach(
+                clock -> clock.jump(Duration.ofSeconds(eitherWay(stage, 5 + stage.random.nextInt(7_200)))));
+        for (int node : stage.all) {
+            Threads.waitFor("a jump of the clock of n" + node, () -> {
+                long earliest = System.currentTimeMillis() - ROUNDING_MILLIS;
+                long reported =
+                        stage.status(node).getWallTimeMs() - before.get(node).toMillis();
+                return reported < earliest || reported > System.currentTimeMillis() + ROUNDING_MILLIS;
+            });
+        }
         return () -> stage.clocks.forEach(clock -> clock.jump(Duration.ZERO));
     }
 
+    /** Returns when the monotonic clock of each node, which leases depend on, has drifted. */
     static AutoCloseable driftClocks(Stage stage) {
-        changeClocks(stage, clock -> clock.drift(eitherWay(stage, LeaseChecks.MAX_DRIFT_PERCENT * 10_000)));
+        // A drift that has just ended may still apply for a moment.
+        Threads.pause(SkewedClock.NOTICE);
+        List<Range<Long>> before =
+                stage.all.stream().map(node -> startTime(stage, node)).toList();
+        stage.clocks.forEach(clock -> clock.drift(eitherWay(stage, LeaseChecks.MAX_DRIFT_PERCENT * 10_000)));
+        for (int node : stage.all) {
+            Threads.waitFor(
+                    "a drift of the clock of n" + node,
+                    () -> !startTime(stage, node).isConnected(before.get(node)));
+        }
         return () -> stage.clocks.forEach(clock -> clock.drift(0));
+    }
+
+    /** When the node has started, in milliseconds of the true clock, if its uptime is right. */
+    private static Range<Long> startTime(Stage stage, int node) {
+        long asked = System.nanoTime() / 1_000_000;
+        long uptime = stage.status(node).getUptimeMs();
+        return Range.closed(asked - uptime - ROUNDING_MILLIS, System.nanoTime() / 1_000_000 - uptime + ROUNDING_MILLIS);
     }
 
     private static long eitherWay(Stage stage, long amount) {
         return stage.random.nextBoolean() ? amount : -amount;
-    }
-
-    /** Returns when each node reports a time that its clock could not have shown without the change. */
-    private static void changeClocks(Stage stage, Consumer<SkewedClock> change) {
-        List<Duration> before = stage.clocks.stream().map(SkewedClock::offset).toList();
-        stage.clocks.forEach(change);
-        for (int node : stage.all) {
-            Threads.waitFor("a changed clock of n" + node, () -> {
-                long earliest = System.currentTimeMillis() - 20;
-                long reported =
-                        stage.status(node).getWallTimeMs() - before.get(node).toMillis();
-                return reported < earliest || reported > System.currentTimeMillis() + 20;
-            });
-        }
     }
 }

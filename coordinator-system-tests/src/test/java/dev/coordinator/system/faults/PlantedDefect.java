@@ -36,7 +36,14 @@ enum PlantedDefect {
             "coordinator-server",
             "server/api/QueryExecutor",
             "stateReader.readLinearizable(",
-            "stateReader.readStale(");
+            "stateReader.readStale("),
+    /** A leader whose disk hangs stays the leader. */
+    HUNG_LEADER_STAYS(
+            Property.CHECK_INS_SUCCEED,
+            "coordinator-server",
+            "server/membership/ProgressRule",
+            "MIN_LIMIT = Duration.ofSeconds(2)",
+            "MIN_LIMIT = Duration.ofHours(2)");
 
     final Property breaks;
 

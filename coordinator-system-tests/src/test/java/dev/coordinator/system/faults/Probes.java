@@ -3,6 +3,7 @@ package dev.coordinator.system.faults;
 import dev.coordinator.system.faults.check.Event.Change;
 import dev.coordinator.system.faults.check.Event.CheckIn;
 import dev.coordinator.system.faults.check.Event.Read;
+import dev.coordinator.system.faults.check.Event.Resumed;
 import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Watched;
 import dev.coordinator.system.faults.check.History;
@@ -74,8 +75,8 @@ final class Probes {
     /** Creates all pools, and starts the probes. */
     void start(List<String> steadyPools) {
         steadyPools.forEach(pool -> create(pool, 1_000, 12_000, true));
-        create(CONTESTED, 500, 3_000, false);
-        create(MOVING, 500, 3_000, false);
+        create(CONTESTED, 1_000, 3_000, false);
+        create(MOVING, 1_000, 3_000, false);
         create(EXPIRING, 250, 1_000, false);
         for (int node : all) {
             create(register(node), 1_000, 12_000, false);
@@ -86,7 +87,7 @@ final class Probes {
                     served.put(node, checkIn.sent());
                     latestServer = node;
                 }
-                Threads.pause(Duration.ofMillis(!checkIn.isAnswered() && isTimed.test(node) ? 10 : 200));
+                Threads.pause(Duration.ofMillis(!checkIn.isAnswered() && isTimed.test(node) ? 10 : 300));
             });
             repeat(Duration.ofMillis(300), () -> read(node));
         }
@@ -220,6 +221,7 @@ final class Probes {
         private final String name;
         private String cursor = "";
         private int beginnings;
+        private boolean isResuming;
 
         Watcher(String name) {
             this.name = name;
@@ -227,6 +229,7 @@ final class Probes {
 
         void watchOnce() {
             int node = anyNode();
+            isResuming = !cursor.isEmpty();
             attempt(node, () -> {
                 Iterator<WatchResponse> messages = timed(PoolServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
                         .watch(WatchRequest.newBuilder()
@@ -238,14 +241,23 @@ final class Probes {
             });
         }
 
+        private String stream() {
+            return "watch " + name + beginnings;
+        }
+
         private void receive(WatchResponse message) {
             cursor = message.getCursor();
             if (message.hasResync()) {
                 beginnings++;
+                isResuming = false;
             } else if (message.hasChange()) {
+                if (isResuming) {
+                    history.add(new Resumed(stream()));
+                    isResuming = false;
+                }
                 dev.coordinator.v1.Change change = message.getChange();
                 history.add(new Watched(
-                        "watch " + name + beginnings,
+                        stream(),
                         new Change(
                                 change.getLogIndex(),
                                 change.getPool(),

@@ -85,12 +85,16 @@ final class Procedures {
 
     private static AutoCloseable roll(Stage stage, Path release) throws InterruptedException {
         for (int node : stage.leaderFirst()) {
+            String version = stage.status(node).getVersion();
             stage.impair(List.of(node));
             assertThat(stage.nodes.process(node).stop())
                     .as("status of n%d", node)
                     .isEqualTo(Stage.STOPPED);
-            stage.releases.set(node, release);
+            Path before = stage.releases.set(node, release);
             stage.recover();
+            assertThat(stage.status(node).getVersion().equals(version))
+                    .as("whether n%d still has version %s", node, version)
+                    .isEqualTo(before.equals(release));
         }
         return Fault.NOTHING;
     }

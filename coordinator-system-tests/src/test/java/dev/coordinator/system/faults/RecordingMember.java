@@ -84,7 +84,7 @@ public final class RecordingMember {
             } catch (CheckpointException unconfirmed) {
                 System.err.println(unconfirmed.getMessage());
             }
-            Threads.pause(Duration.ofMillis(150));
+            Threads.pause(Duration.ofMillis(300));
         }
     }
 

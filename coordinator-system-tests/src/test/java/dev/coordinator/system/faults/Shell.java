@@ -10,8 +10,8 @@ final class Shell {
 
     private Shell() {}
 
-    /** Runs a script in a folder; it must succeed. */
-    static void run(Path folder, String script) throws IOException, InterruptedException {
+    /** Runs a script in a folder; it must succeed. Returns its output. */
+    static String run(Path folder, String script) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("timeout", "60", "sh", "-ec", script)
                 .directory(folder.toFile())
                 .redirectErrorStream(true);
@@ -21,6 +21,7 @@ final class Shell {
         if (process.waitFor() != 0) {
             throw new IOException(script + ": " + output);
         }
+        return output;
     }
 
     /** Guards what changes routes and mounts: {@link FaultRun} makes the driver process 1 of new namespaces. */

@@ -16,7 +16,7 @@ final class SkewedClock {
     private static final int MAX_CHANGES = 4_096;
 
     /** A change is published before it applies, so that no thread sees the monotonic clock go back. */
-    private static final Duration NOTICE = Duration.ofMillis(500);
+    static final Duration NOTICE = Duration.ofMillis(500);
 
     private final Path library;
     private final Path file;

@@ -325,7 +325,7 @@ final class Stage {
         }
     }
 
-    /** A node may stop itself because its disk fails, or because it is a stalled leader. Any other end is an incident. */
+    /** A node may stop itself if a fault has broken its disk or has stalled it. Any other end is an incident. */
     private void judgeEnd(int node) throws IOException {
         ServerProcess process = nodes.process(node);
         boolean isVictim = !bystanders.remove(node);
@@ -339,7 +339,8 @@ final class Stage {
                 .reduce("", (earlier, later) -> later);
         String text = "n%d stopped with %d in %s: %s".formatted(node, process.exitStatus(), step, why);
         boolean hasBadDisk = isVictim && step.faults().stream().anyMatch(fault -> fault.needs.contains(Ability.DISKS));
-        if (process.exitStatus() == FAIL_STOP && (hasBadDisk || why.contains("stalled"))) {
+        boolean isHeldUp = isVictim && step.faults().stream().anyMatch(Fault::needsDebugger);
+        if (process.exitStatus() == FAIL_STOP && (hasBadDisk || (isHeldUp && why.contains("stalled")))) {
             FaultDriver.log(text);
         } else {
             history.add(new Incident(text));

@@ -11,6 +11,7 @@ import dev.coordinator.system.faults.check.Event.Held;
 import dev.coordinator.system.faults.check.Event.Phase;
 import dev.coordinator.system.faults.check.Event.Read;
 import dev.coordinator.system.faults.check.Event.Replica;
+import dev.coordinator.system.faults.check.Event.Resumed;
 import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Stored;
 import dev.coordinator.system.faults.check.Event.Watched;
@@ -55,6 +56,7 @@ public final class Coverage {
                 history.all(Watched.class).stream()
                         .filter(watched -> watched.change().isGrant())
                         .count());
+        counts.put("resumed watches", (long) history.all(Resumed.class).size());
         return counts;
     }
 

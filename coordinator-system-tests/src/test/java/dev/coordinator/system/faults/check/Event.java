@@ -66,6 +66,9 @@ public sealed interface Event {
     /** Message of a stream: a watch, through all its resumptions, until it starts again from the current state. */
     record Watched(String stream, Change change) implements Event {}
 
+    /** A stream has continued in a new call, from its cursor. */
+    record Resumed(String stream) implements Event {}
+
     /** Digest of the whole state of a node at a log entry. */
     record Replica(int node, long index, String digest) implements Event {}
 

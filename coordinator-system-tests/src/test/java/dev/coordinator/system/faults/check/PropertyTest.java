@@ -14,6 +14,7 @@ import dev.coordinator.system.faults.check.Event.Incident;
 import dev.coordinator.system.faults.check.Event.Phase;
 import dev.coordinator.system.faults.check.Event.Read;
 import dev.coordinator.system.faults.check.Event.Replica;
+import dev.coordinator.system.faults.check.Event.Resumed;
 import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Stamp;
 import dev.coordinator.system.faults.check.Event.Stored;
@@ -41,6 +42,7 @@ final class PropertyTest {
             grant(1_000, 1_010, "b", 2),
             new Read(nanos(1_020), nanos(1_030), 0, "p", 1_001),
             watched("w", 1, 1, "a"),
+            new Resumed("w"),
             new Held(nanos(1_500), "s", "a", 3),
             sent("c", 4, 1),
             confirmed("c", 4, 1),
