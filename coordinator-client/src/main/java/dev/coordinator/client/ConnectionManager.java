@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
  * time limit, don't use it.
  */
-final class ConnectionManager implements CheckInConnection.ConnectionListener {
+final class ConnectionManager implements ConnectionListener {
 
     private static final Duration FIRST_STREAM_RETRY = Duration.ofSeconds(5);
     private static final Duration MAX_STREAM_RETRY = Duration.ofMinutes(5);
@@ -187,12 +187,11 @@ final class ConnectionManager implements CheckInConnection.ConnectionListener {
     }
 
     @Override
-    public void connectionFailed(
-            CheckInConnection connection, CheckInConnection.FailureKind failureKind, String reason) {
+    public void connectionFailed(CheckInConnection connection, FailureKind failureKind, String reason) {
         if (!isCurrent(connection)) {
             return;
         }
-        if (failureKind != CheckInConnection.FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
+        if (failureKind != FailureKind.STREAMS_UNSUPPORTED && !currentHasResponded) {
             outages.noResponse(endpoint(), reason);
         }
         switch (failureKind) {

@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.Coordinator.ClientEventLoop;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;

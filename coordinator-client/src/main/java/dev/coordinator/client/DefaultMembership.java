@@ -5,7 +5,6 @@ import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.v1.CheckInResponse;

@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckpointWrite;

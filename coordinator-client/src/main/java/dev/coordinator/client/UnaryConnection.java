@@ -1,7 +1,6 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsErrorMessages;
 import dev.coordinator.v1.CheckInResponse;

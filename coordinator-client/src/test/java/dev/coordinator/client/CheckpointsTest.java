@@ -7,7 +7,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.MembershipRequest.CheckInMessage;
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.SessionRequest;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,9 +3,7 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.client.Coordinator.ClientEventLoop;
 import dev.coordinator.client.LeaseClock.LeaseTime;
-import dev.coordinator.client.MembershipRequest.InstanceRun;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.v1.CheckInResponse;
 import io.grpc.InsecureChannelCredentials;

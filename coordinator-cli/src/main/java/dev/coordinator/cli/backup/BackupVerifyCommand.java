@@ -1,6 +1,5 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.backup.BackupCommand.BackupFileCommand;
 import dev.coordinator.cli.text.SanitizedText;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,6 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.KeySetSource.KeyFile;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
-import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.config.Glob;
 import java.text.ParseException;
 import java.util.ArrayList;

@@ -10,7 +10,6 @@ import dev.coordinator.server.auth.AccessRules.TokenEntry;
 import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.KeySetSource.KeyFile;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
-import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.Glob;

@@ -1,7 +1,6 @@
 package dev.coordinator.server.auth;
 
 import com.google.common.net.InetAddresses;
-import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

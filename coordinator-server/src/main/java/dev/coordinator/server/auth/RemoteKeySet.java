@@ -2,7 +2,6 @@ package dev.coordinator.server.auth;
 
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
-import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.outbound.OutboundClient;
 import dev.coordinator.server.outbound.OutboundFailures;
 import dev.coordinator.server.outbound.OutboundResponse;

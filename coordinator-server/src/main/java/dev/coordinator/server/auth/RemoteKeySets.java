@@ -55,7 +55,7 @@ final class RemoteKeySets {
     }
 
     private RemoteKeySet create(KeyUrl source) {
-        Optional<TokenIssuer.IssuerKeys> known = sets.entrySet().stream()
+        Optional<IssuerKeys> known = sets.entrySet().stream()
                 .filter(old -> old.getKey().issuer().equals(source.issuer())
                         && old.getKey().url().equals(source.url()))
                 .flatMap(old -> old.getValue().keys().stream())

@@ -11,7 +11,6 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.InFlightBatch.SystemUpdates;
-import dev.coordinator.server.replication.PeerMessageHandler.ForwardStatus;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.codec.LogEntryCodec;

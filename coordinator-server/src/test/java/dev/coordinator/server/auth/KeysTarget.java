@@ -1,7 +1,6 @@
 package dev.coordinator.server.auth;
 
 import com.nimbusds.jose.JOSEException;
-import dev.coordinator.server.auth.TokenIssuer.IssuerKeys;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,0 +1,64 @@
+package dev.coordinator.client;
+
+import dev.coordinator.client.internal.EventLoop;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Event loop of a real client, which has its own thread. */
+final class ClientEventLoop implements EventLoop {
+
+    private static final BackgroundLog LOG = new BackgroundLog(ClientEventLoop.class);
+
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, job -> {
+        Thread thread = new Thread(job, "coordinator-client");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    ClientEventLoop() {
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    @Override
+    public void execute(Runnable job) {
+        try {
+            executor.execute(logFailures(job));
+        } catch (RejectedExecutionException e) {
+            LOG.log(Level.DEBUG, "the client is closed, a task was dropped");
+        }
+    }
+
+    @Override
+    public Future<?> schedule(Duration delay, Runnable job) {
+        return executor.schedule(logFailures(job), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void shutdown() {
+        executor.shutdown();
+    }
+
+    @Override
+    public void await(CompletableFuture<?> completed, Duration timeout)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        completed.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static Runnable logFailures(Runnable job) {
+        return () -> {
+            try {
+                job.run();
+            } catch (RuntimeException | Error e) {
+                LOG.log(Level.ERROR, "unexpected error", e);
+            }
+        };
+    }
+}
