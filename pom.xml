@@ -97,6 +97,8 @@
     <test.forks>1</test.forks>
     <maven.test.skip>false</maven.test.skip>
     <search.skip>${maven.test.skip}</search.skip>
+    <!-- The manual pages of coordctl. -->
+    <manual.skip>false</manual.skip>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
@@ -746,6 +748,7 @@
         <enforcer.skip>true</enforcer.skip>
         <exec.skip>true</exec.skip>
         <jdeb.skip>true</jdeb.skip>
+        <manual.skip>true</manual.skip>
         <mdep.skip>true</mdep.skip>
         <search.skip>true</search.skip>
         <spotless.check.skip>true</spotless.check.skip>

@@ -241,6 +241,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${manual.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-cp</argument>

@@ -55,10 +55,6 @@
         <!-- In the jar of the kit. -->
         <exclusion>
           <groupId>dev.coordinator</groupId>
-          <artifactId>coordinator-server</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>dev.coordinator</groupId>
           <artifactId>coordinator-proto</artifactId>
         </exclusion>
       </exclusions>

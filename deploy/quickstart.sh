@@ -614,7 +614,7 @@ build_if_needed() {
   say "Reason: $why." "The first build downloads libraries, which can last minutes."
   began=$(now_millis)
   culprit=build
-  (cd "$tree" && exec mvn -B -q -Dmaven.test.skip=true package -pl coordinator-server,coordinator-cli -am) </dev/null >"$dir/log/build.log" 2>&1 &
+  (cd "$tree" && exec mvn -B -q -Dmaven.test.skip=true -Dcyclonedx.skip -Dmanual.skip package -pl coordinator-server,coordinator-cli -am) </dev/null >"$dir/log/build.log" 2>&1 &
   pid=$!
   builder=$pid
   while kill -0 "$pid" 2>/dev/null; do
