@@ -113,6 +113,7 @@
                 <exclude>**/*$*</exclude>
                 <exclude>**/hostile/*IT.java</exclude>
                 <exclude>**/faults/*IT.java</exclude>
+                <exclude>**/MembershipIT.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -131,6 +132,7 @@
               <includes>
                 <include>**/hostile/*IT.java</include>
                 <include>**/faults/*IT.java</include>
+                <include>**/MembershipIT.java</include>
               </includes>
             </configuration>
           </execution>

@@ -96,9 +96,12 @@ class CompletionTest {
     void namesComeFromTheClusterOfTheCommandLine() {
         cli.with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
-        assertThat(names("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
-        assertThat(names("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
-        assertThat(node.requests(ListPoolsRequest.class)).hasSizeGreaterThanOrEqualTo(2);
+        await().pollDelay(Duration.ZERO).untilAsserted(() -> {
+            int before = node.requests(ListPoolsRequest.class).size();
+            assertThat(words("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
+            assertThat(words("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
+            assertThat(node.requests(ListPoolsRequest.class)).hasSize(before + 2);
+        });
         assertThat(cli.run("complete", "--", "pool", "p"))
                 .extracting(Result::status, Result::out, Result::err)
                 .containsExactly(0, "", "");

@@ -152,7 +152,7 @@ final class MembershipIT {
 
     /**
      * Counts by cluster time, which stops without a leader: at least half of the check-ins that undisturbed instances
-     * would send. A build shares the processors with other tests, so there a tenth is enough.
+     * would send.
      */
     private static void requireLoad(StatusResponse begin, StatusResponse end) {
         long elapsedMillis = end.getClusterTimeMs() - begin.getClusterTimeMs();
@@ -163,7 +163,7 @@ final class MembershipIT {
         assertThat(elapsedMillis).isGreaterThan(10L * INTERVAL_MILLIS);
         assertThat(checkIns)
                 .as("check-ins in %d ms of cluster time, of %d", elapsedMillis, wanted)
-                .isGreaterThan(wanted / (ROUNDS > 1 ? 2 : 10));
+                .isGreaterThan(wanted / 2);
     }
 
     /** Waits until at least one transfer that began after this call is done. */
