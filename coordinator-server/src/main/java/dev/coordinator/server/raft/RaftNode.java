@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -87,6 +88,7 @@ public final class RaftNode implements ReplicatedLog {
     private final RaftPeerTransport peers;
     private final PeerServer server;
     private final FastFailureDetector failureDetector;
+    private final CandidacyBackoff candidacyBackoff;
     private final ProgressMonitor progressMonitor;
     private final int drainingTimeoutMillis;
     private volatile boolean draining;
@@ -131,6 +133,7 @@ public final class RaftNode implements ReplicatedLog {
                 settings.electionTimeout(),
                 this::setLeaderTimeouts,
                 executors.requests());
+        candidacyBackoff = new CandidacyBackoff(settings.electionTimeout(), new SplittableRandom());
         progressMonitor = new ProgressMonitor(
                 settings.electionTimeout(),
                 new MonitoredNode(),
@@ -433,10 +436,21 @@ public final class RaftNode implements ReplicatedLog {
                             () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots())
                     .exceptionally(broken -> false);
         }
-        if (request instanceof RequestVoteRequest vote && vote.getPreVote()) {
-            return CompletableFuture.completedFuture(currentLeader.isSilentFor(progressMonitor.electionDelay()));
+        if (request instanceof RequestVoteRequest vote) {
+            if (vote.getPreVote()) {
+                return mayStand();
+            }
+            candidacyBackoff.recordCandidacy(vote.getTerm(), System.nanoTime());
         }
         return PeerClient.ALLOWED;
+    }
+
+    private CompletableFuture<Boolean> mayStand() {
+        boolean mayStand = currentLeader.isSilentFor(progressMonitor.electionDelay());
+        Duration delay = candidacyBackoff.delay(System.nanoTime());
+        return delay.isZero()
+                ? CompletableFuture.completedFuture(mayStand)
+                : new CompletableFuture<Boolean>().completeOnTimeout(mayStand, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void initialize(StartDiagnosis diagnosis) throws RaftStartException {

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** The fixed runs of every build. {@link FaultCampaign} has the long ones. */
 final class FaultsIT {
 
-    /** The change of membership is from seed 11: with TLS and a host per node, no node could connect after a removal. */
+    /**
+     * Two steps are from seeds that have failed. Seed 11, a change of membership: no node could connect after a removal.
+     * Seed 12, a grey leader and delay: the other two nodes split the vote again and again.
+     */
     @Test
     void guaranteesHoldThroughFaultsOfEachKind() throws Exception {
         passes("tour", """
@@ -22,7 +25,7 @@ final class FaultsIT {
             CLOCK_JUMP+LEADERSHIP_TRANSFER:0
             DELAY+BRIDGE:2
             CONNECTION_STORM+MUTE_LEADER:2
-            GREY_LEADER:2
+            DELAY+GREY_LEADER:2
             BLOCKED_OUTPUT:0
             HUNG_DISK:2
             MEMBERSHIP_CHANGE:0
