@@ -57,16 +57,18 @@ public final class Availability {
         return violations;
     }
 
-    /** A steady primary may stop only after a fault of its own, or if the cluster failed for too long. */
+    /** A steady primary may stop only after a fault of its own, or if the cluster failed or was slow for too long. */
     static List<String> lostLeases(History history) {
         List<String> violations = new ArrayList<>();
-        NavigableSet<Long> successes = successes(history, answer -> true);
         for (Ended ended : history.all(Ended.class)) {
             Settings settings = history.settings(ended.pool());
             long from = ended.at() - settings.ttl().toNanos();
             if (!settings.isSteady() || wasFaulted(history, ended, from)) {
                 continue;
             }
+            // Clients give up their first attempt after a third of the interval.
+            long patience = settings.interval().toNanos() / 3;
+            NavigableSet<Long> successes = successes(history, answer -> answer.received() - answer.sent() <= patience);
             Duration failed = silences(successes, from, ended.at()).stream()
                     .map(Silence::length)
                     .filter(length -> length.compareTo(NOTICEABLE) > 0)

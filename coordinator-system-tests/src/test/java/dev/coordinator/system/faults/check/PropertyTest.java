@@ -225,6 +225,19 @@ final class PropertyTest {
     }
 
     @Test
+    void responsesThatNoClientWaitsForAreAFailureOfTheCluster() {
+        Ended ended = new Ended(nanos(20_000), "s", "a", 1);
+        fails(Property.NO_LEASE_LOST, answeredAfter(300, ended));
+        holds(Property.NO_LEASE_LOST, answeredAfter(400, ended));
+    }
+
+    private static Event[] answeredAfter(long millis, Ended ended) {
+        List<Event> events = new ArrayList<>(List.of(ended));
+        IntStream.rangeClosed(1, 40).forEach(turn -> events.add(answer(turn * 500L - millis, turn * 500L, turn, turn)));
+        return events.toArray(Event[]::new);
+    }
+
+    @Test
     void incidentFailsTheRun() {
         fails(Property.NO_INCIDENT, new Incident("n1 has stopped"));
     }
