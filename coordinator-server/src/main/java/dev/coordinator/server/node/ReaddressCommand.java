@@ -2,6 +2,7 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.server.cluster.AddressChanges;
 import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -37,7 +38,8 @@ final class ReaddressCommand implements Callable<Integer> {
 
     @CommandLine.Option(
             names = "--even-if-others-answer",
-            description = "Continue although a node responds at its old address, because it has both.")
+            description =
+                    "Continue although something listens at an old address: another program, or a node that has both.")
     private boolean evenIfOthersAnswer;
 
     @CommandLine.Spec
@@ -103,14 +105,26 @@ final class ReaddressCommand implements Callable<Integer> {
     private static void requireOldAddressesUnused(AddressChanges changes, ClusterProbe probe)
             throws CommandException, InterruptedException {
         for (AddressChanges.AddressChange change : changes.changes()) {
-            if (!change.oldRaft().equals(change.raft())
-                    && probe.nodeAt(change.oldRaft()).equals(Optional.of(change.node()))) {
-                throw new CommandException(
-                        ServerExitStatus.DATA_REFUSED,
-                        "node " + change.node() + " still runs at " + change.oldRaft()
-                                + ". Stop it, or correct cluster.nodes. Never run a node and a copy of it: two clusters"
-                                + " would grant the same leases. Nothing was changed");
+            if (change.oldRaft().equals(change.raft())) {
+                continue;
+            }
+            Optional<NodeId> found = probe.nodeAt(change.oldRaft());
+            if (found.equals(Optional.of(change.node()))) {
+                throw refusal("node " + change.node() + " still runs at " + change.oldRaft()
+                        + ". Stop it, or correct cluster.nodes");
+            }
+            if (found.isEmpty() && probe.hasSilentListener(change.oldRaft())) {
+                throw refusal("something listens at " + change.oldRaft() + ", and node " + change.node()
+                        + " may still run there: it would reject the certificate of a new host. Stop it. If another"
+                        + " program listens there, add --even-if-others-answer");
             }
         }
+    }
+
+    private static CommandException refusal(String reason) {
+        return new CommandException(
+                ServerExitStatus.DATA_REFUSED,
+                reason + ". Never run a node and a copy of it: two clusters would grant the same leases. Nothing was"
+                        + " changed");
     }
 }

@@ -100,6 +100,21 @@ public final class ClusterProbe {
         }
     }
 
+    /** Whether something listens at an address, but doesn't respond. So does a node that rejects this one's certificate. */
+    public boolean hasSilentListener(HostPort address) throws InterruptedException {
+        if (!acceptsConnections(address)) {
+            return false;
+        }
+        PeerClient client = newClient();
+        try {
+            PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
+            return sendOnce(client, PeerAddressResolver.endpoint(address), request)
+                    .isEmpty();
+        } finally {
+            client.shutdown();
+        }
+    }
+
     /**
      * Asks the other configured nodes whether their cluster has one of these ids. A node doesn't reveal its id.
      *

@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.RetryingCalls;
 import dev.coordinator.system.harness.ServerProcess;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +51,7 @@ final class ReconfigureIT {
     /** Each node has two ports in a row: first the old ones, then the new ones. */
     private final int firstPort = FreePorts.drawConsecutive(12);
 
+    private final TestAuthority authority = new TestAuthority("An authority");
     private final List<ServerProcess> processes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -78,6 +81,7 @@ final class ReconfigureIT {
 
         lostDiskIsRefused(id);
         copyIsNotReaddressedWhileTheClusterRuns();
+        copyOnAnotherHostIsNotReaddressedEither();
 
         stop();
         for (int node = 0; node < 3; node++) {
@@ -115,7 +119,6 @@ final class ReconfigureIT {
 
     /** That release used the bytes of ca.crt, here with CRLF. */
     private String createWithTheIdOfTheFirstRelease() throws IOException {
-        TestAuthority authority = new TestAuthority("An authority");
         Path file = authority.writeTo(Files.createDirectory(folder.resolve("pki")), "ca.crt");
         String saved = Files.readString(file).replace("\n", "\r\n") + nodes(OLD).replace(',', '\n') + "\n";
         String id = Hashing.sha256()
@@ -168,6 +171,22 @@ final class ReconfigureIT {
         assertThat(run.status()).isEqualTo(ServerExitStatus.DATA_REFUSED);
         assertThat(run.err()).contains("node n0 still runs at");
         assertThat(copy.resolve("addresses")).doesNotExist();
+    }
+
+    /** The running nodes reject its certificate, so they don't tell it who they are. */
+    private void copyOnAnotherHostIsNotReaddressedEither() throws IOException {
+        authority
+                .leaf("n0")
+                .names(GeneralName.iPAddress, "127.0.0.2")
+                .names(GeneralName.uniformResourceIdentifier, CertificateRoles.RAFT_PEER)
+                .writeTo(folder.resolve("copy/tls"), "n0");
+        Files.writeString(config("copy"), Files.readString(config("copy")).replace("127.0.0.1", "127.0.0.2"));
+
+        CommandRun run = readdress("copy");
+
+        assertThat(run.status()).as(run.err()).isEqualTo(ServerExitStatus.DATA_REFUSED);
+        assertThat(run.err()).contains("Never run a node and a copy of it");
+        assertThat(folder.resolve("copy/data/addresses")).doesNotExist();
     }
 
     private CommandRun configure(int node, String machine, int addresses, String... more) {
