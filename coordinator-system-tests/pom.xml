@@ -289,6 +289,9 @@
          five under load, while the leader changes constantly. -->
     <profile>
       <id>membership</id>
+      <properties>
+        <alone.skip>true</alone.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -300,6 +303,16 @@
                 <include>**/MembershipIT.java</include>
               </includes>
             </configuration>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <excludes combine.self="override">
+                    <exclude>**/*$*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
