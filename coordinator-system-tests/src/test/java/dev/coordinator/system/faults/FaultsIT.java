@@ -44,7 +44,7 @@ final class FaultsIT {
         // A defect shows only if a request meets it, and a loaded machine sends few.
         for (int turn = 0; turn < 3 && !missed.isEmpty(); turn++) {
             Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn)
-                    + (missed.contains(Property.CHECK_INS_SUCCEED) ? " HUNG_DISK:1" : ""));
+                    + (missed.contains(Property.CHECK_INS_SUCCEED) ? " BLOCKED_APPLY_THREAD:1" : ""));
             missed.removeAll(FaultRun.of("planted", plan, release).violated());
         }
 

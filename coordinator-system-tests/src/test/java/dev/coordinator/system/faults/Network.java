@@ -99,6 +99,7 @@ final class Network {
             cd /proc/sys/net/ipv4
             echo 1 >ip_forward
             echo 0 >conf/all/rp_filter
+            echo 0 >conf/default/rp_filter
             echo 0 >conf/impaired/rp_filter
             """);
         for (int number : numbers) {

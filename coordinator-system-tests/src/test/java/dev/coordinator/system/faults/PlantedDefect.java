@@ -37,8 +37,8 @@ enum PlantedDefect {
             "server/api/QueryExecutor",
             "stateReader.readLinearizable(",
             "stateReader.readStale("),
-    /** A leader whose disk hangs stays the leader. */
-    HUNG_LEADER_STAYS(
+    /** A leader that makes no progress stays the leader. */
+    STALLED_LEADER_STAYS(
             Property.CHECK_INS_SUCCEED,
             "coordinator-server",
             "server/membership/ProgressRule",
