@@ -73,13 +73,25 @@ public final class Availability {
                     .map(Silence::length)
                     .filter(length -> length.compareTo(NOTICEABLE) > 0)
                     .reduce(Duration.ZERO, Duration::plus);
-            boolean wasDown = history.all(Phase.class).stream()
-                    .anyMatch(phase -> phase.serving().isEmpty() && phase.at() > from && phase.at() < ended.at());
+            boolean wasDown = wasDown(history, from, ended.at());
             if (failed.plus(wasDown ? COLD_START : NOTICEABLE).compareTo(tolerated(settings)) < 0) {
                 violations.add(ended + ", although the cluster failed for only " + failed.toMillis() + " ms");
             }
         }
         return violations;
+    }
+
+    /** Whether no node had to serve at some time between these two. */
+    private static boolean wasDown(History history, long from, long until) {
+        boolean wasDown = false;
+        for (Phase phase : history.all(Phase.class)) {
+            if (phase.at() <= from) {
+                wasDown = phase.serving().isEmpty();
+            } else if (phase.at() < until) {
+                wasDown |= phase.serving().isEmpty();
+            }
+        }
+        return wasDown;
     }
 
     /** Guarantee 6: TTL − margin − 1.1 intervals. */

@@ -224,6 +224,15 @@ final class PropertyTest {
         fails(property, servedUntil(20_000, ended, new ClientFault(0, nanos(19_000), "b")));
     }
 
+    /** From seed 62: a lease counts from its request, which had waited at a frozen node. */
+    @Test
+    void failureOfTheWholeClusterAlsoCountsIfItBeganBeforeTheLease() {
+        Ended ended = new Ended(nanos(20_000), "s", "a", 1);
+        Phase down = phase(0, "ISOLATE_ALL");
+        fails(Property.NO_LEASE_LOST, servedUntil(14_000, ended, down, phase(7_000, Coverage.HEALTHY, 0)));
+        holds(Property.NO_LEASE_LOST, servedUntil(14_000, ended, down, phase(9_000, Coverage.HEALTHY, 0)));
+    }
+
     @Test
     void responsesThatNoClientWaitsForAreAFailureOfTheCluster() {
         Ended ended = new Ended(nanos(20_000), "s", "a", 1);
