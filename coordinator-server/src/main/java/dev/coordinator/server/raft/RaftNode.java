@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.core.Replicator.ReplicatorStateListener;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
@@ -430,6 +431,11 @@ public final class RaftNode implements ReplicatedLog {
 
     /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
     private CompletableFuture<Boolean> maySend(Object request) {
+        if (request instanceof AppendEntriesRequest append && append.getTerm() < storage.term()) {
+            // A leader that steps down stores the new term first. While that hangs, its heartbeats would prevent an
+            // election.
+            return CompletableFuture.completedFuture(false);
+        }
         if (request instanceof InstallSnapshotRequest offer) {
             long index = offer.getMeta().getLastIncludedIndex();
             return CompletableFuture.supplyAsync(

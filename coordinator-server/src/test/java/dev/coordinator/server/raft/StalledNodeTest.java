@@ -3,18 +3,25 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.coordinator.server.cluster.NodeId;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes of a real Raft group whose apply thread is blocked. */
+/** Nodes of a real Raft group whose apply thread or disk is blocked. */
 final class StalledNodeTest {
 
     @TempDir
@@ -108,6 +115,54 @@ final class StalledNodeTest {
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> !group.node(sick).status().stalled());
         }
+    }
+
+    /** From seed 76 of the fault runs. Only the leader has heard of the new term, and it hangs while it stores that. */
+    @Test
+    void leaderThatHangsWhileItStepsDownIsReplaced() throws Exception {
+        try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            NodeId sick = group.awaitLeader();
+            NodeImpl leader = group.jraftNode(sick).orElseThrow();
+            RequestVoteRequest ofNewTerm = RequestVoteRequest.newBuilder()
+                    .setGroupId(leader.getGroupId())
+                    .setServerId(group.jraftNode(group.someFollower())
+                            .orElseThrow()
+                            .getServerId()
+                            .toString())
+                    .setPeerId(leader.getServerId().toString())
+                    .setTerm(1_000)
+                    .setLastLogTerm(0)
+                    .setLastLogIndex(0)
+                    .setPreVote(false)
+                    .build();
+            CountDownLatch diskWorks = new CountDownLatch(1);
+            hangWritesOfTerms(leader, diskWorks);
+            try {
+                new Thread(() -> leader.handleRequestVoteRequest(ofNewTerm)).start();
+                group.members().forEach(group::expectElection);
+
+                assertThat(awaitLeaderOtherThan(group, sick)).isNotEqualTo(sick);
+            } finally {
+                diskWorks.countDown();
+            }
+        }
+    }
+
+    private static void hangWritesOfTerms(NodeImpl node, CountDownLatch end) throws ReflectiveOperationException {
+        Field field = NodeImpl.class.getDeclaredField("metaStorage");
+        field.setAccessible(true);
+        Object file = field.get(node);
+        InvocationHandler hanging = (proxy, method, arguments) -> {
+            Object result = method.invoke(file, arguments);
+            if (method.getName().equals("setTermAndVotedFor")) {
+                end.await();
+            }
+            return result;
+        };
+        field.set(
+                node,
+                Proxy.newProxyInstance(
+                        NodeImpl.class.getClassLoader(), new Class<?>[] {RaftMetaStorage.class}, hanging));
     }
 
     private static void block(TestGroup group, NodeId node) {

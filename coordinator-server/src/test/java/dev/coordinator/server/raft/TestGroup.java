@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -190,10 +191,16 @@ final class TestGroup implements AutoCloseable {
 
     /** Changes no timer, so that heartbeats stay frequent. */
     private void tolerateSilence(NodeId node, Duration silence) {
-        NodeManager.getInstance().getNodesByGroupId(settings(node).group()).stream()
+        jraftNode(node).ifPresent(each -> each.getOptions().setElectionTimeoutMs(Math.toIntExact(silence.toMillis())));
+    }
+
+    /** Empty if the node doesn't run. */
+    Optional<NodeImpl> jraftNode(NodeId node) {
+        return NodeManager.getInstance().getNodesByGroupId(settings(node).group()).stream()
                 .filter(each -> PeerAddressResolver.nodeIdOf(each.getNodeId().getPeerId())
                         .equals(Optional.of(node)))
-                .forEach(each -> each.getOptions().setElectionTimeoutMs(Math.toIntExact(silence.toMillis())));
+                .map(NodeImpl.class::cast)
+                .findFirst();
     }
 
     /** Stops all nodes at once, so that none waits for a quorum of nodes that stopped before it. */
