@@ -9,12 +9,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Faults of disks and their files, each with the remedy that the manual gives. */
 final class DiskFaults {
 
     private static final int UNUSABLE_DATA = 3;
+
+    /** JRaft doesn't say why it can't create the folder of a snapshot. */
+    private static final Pattern FAILED_WRITE = Pattern.compile("No space left|event=snapshot-failed");
 
     private DiskFaults() {}
 
@@ -30,7 +34,8 @@ final class DiskFaults {
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> {
                         stage.disks.get(victim).fill(); // The node may have deleted a snapshot.
-                        return !process.isAlive() || process.output().indexOf("No space left", logged) >= 0;
+                        return !process.isAlive()
+                                || FAILED_WRITE.matcher(process.output()).find(logged);
                     });
             stage.disks.get(victim).free();
         };
