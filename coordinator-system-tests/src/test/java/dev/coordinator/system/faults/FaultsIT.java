@@ -13,13 +13,19 @@ import org.junit.jupiter.api.io.TempDir;
 final class FaultsIT {
 
     /**
-     * Two steps are from seeds that have failed. Seed 11, a change of membership: no node could connect after a removal.
-     * Seed 12, a grey leader and delay: the other two nodes split the vote again and again.
+     * Three steps are from seeds that have failed:
+     *
+     * <ul>
+     *   <li>98, a hung disk before the followers have connected to each other: the former leader prevented an election
+     *   <li>12, a grey leader and delay: the other two nodes split the vote again and again
+     *   <li>11, a change of membership: no node could connect after a removal
+     * </ul>
      */
     @Test
     void guaranteesHoldThroughFaultsOfEachKind() throws Exception {
         passes("tour", """
             seed=1 nodes=3 TLS
+            HUNG_DISK:4
             CERTIFICATE_RELOAD+FREEZE_PRIMARY+FREEZE_LEADER:2
             CLOCK_DRIFT+ISOLATE_PRIMARY+SPLIT:3
             CLOCK_JUMP+LEADERSHIP_TRANSFER:0
@@ -27,7 +33,6 @@ final class FaultsIT {
             CONNECTION_STORM+MUTE_LEADER:2
             DELAY+GREY_LEADER:2
             BLOCKED_OUTPUT:0
-            HUNG_DISK:2
             MEMBERSHIP_CHANGE:0
             KILL_PRIMARY+KILL_LEADER:1
             POWER_CUT:0
