@@ -113,7 +113,7 @@ final class ReaddressCommand implements Callable<Integer> {
                 throw refusal("node " + change.node() + " still runs at " + change.oldRaft()
                         + ". Stop it, or correct cluster.nodes");
             }
-            if (found.isEmpty() && probe.hasSilentListener(change.oldRaft())) {
+            if (found.isEmpty() && probe.mayHaveNodeAt(change.oldRaft())) {
                 throw refusal("something listens at " + change.oldRaft() + ", and node " + change.node()
                         + " may still run there: it would reject the certificate of a new host. Stop it. If another"
                         + " program listens there, add --even-if-others-answer");

@@ -100,16 +100,14 @@ public final class ClusterProbe {
         }
     }
 
-    /** Whether something listens at an address, but doesn't respond. So does a node that rejects this one's certificate. */
-    public boolean hasSilentListener(HostPort address) throws InterruptedException {
+    /** Whether something other than a node of another cluster listens at an address. */
+    public boolean mayHaveNodeAt(HostPort address) throws InterruptedException {
         if (!acceptsConnections(address)) {
             return false;
         }
         PeerClient client = newClient();
         try {
-            PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
-            return sendOnce(client, PeerAddressResolver.endpoint(address), request)
-                    .isEmpty();
+            return !isOfAnotherCluster(client, address);
         } finally {
             client.shutdown();
         }
