@@ -431,9 +431,8 @@ public final class RaftNode implements ReplicatedLog {
 
     /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
     private CompletableFuture<Boolean> maySend(Object request) {
-        if (request instanceof AppendEntriesRequest append && append.getTerm() < storage.term()) {
-            // A leader that steps down stores the new term first. While that hangs, its heartbeats would prevent an
-            // election.
+        if (request instanceof AppendEntriesRequest && !isLeading()) {
+            // A leader that steps down uses the disk before it stops its heartbeats. They would prevent an election.
             return CompletableFuture.completedFuture(false);
         }
         if (request instanceof InstallSnapshotRequest offer) {

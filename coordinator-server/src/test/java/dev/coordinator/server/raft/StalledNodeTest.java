@@ -137,13 +137,15 @@ final class StalledNodeTest {
                     .build();
             CountDownLatch diskWorks = new CountDownLatch(1);
             hangWritesOfTerms(leader, diskWorks);
+            Thread request = new Thread(() -> leader.handleRequestVoteRequest(ofNewTerm));
+            request.start();
             try {
-                new Thread(() -> leader.handleRequestVoteRequest(ofNewTerm)).start();
                 group.members().forEach(group::expectElection);
 
                 assertThat(awaitLeaderOtherThan(group, sick)).isNotEqualTo(sick);
             } finally {
                 diskWorks.countDown();
+                request.join(TestGroup.TIMEOUT.toMillis());
             }
         }
     }
