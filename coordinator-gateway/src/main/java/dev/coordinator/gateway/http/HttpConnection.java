@@ -54,7 +54,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private @Nullable Client client;
     private boolean isCounted;
     private boolean isStreaming;
-    private boolean draining;
+    private volatile boolean draining;
     private boolean closing;
 
     HttpConnection(
@@ -154,10 +154,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return new EventStream(channel, version);
     }
 
-    /** The node is stopping: closes the connection when it is idle. */
-    void drain() {
+    /** The node is stopping: the next response is the last one, and says so. */
+    void endAfterNextResponse() {
+        draining = true;
+    }
+
+    /** Closes the connection unless a request is in progress. */
+    void closeIfIdle() {
         channel.eventLoop().execute(() -> {
-            draining = true;
             if (current == null && !requestTimeout.isReceiving()) {
                 close();
             }

@@ -32,6 +32,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -251,12 +252,13 @@ public final class HttpGateway {
     /** Stops accepting connections, and closes each one when it is idle. */
     public void drain() {
         stopListening();
-        for (Channel channel : connections) {
-            HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-            if (connection != null) {
-                connection.drain();
-            }
-        }
+        List<HttpConnection> open = connections.stream()
+                .map(channel -> channel.pipeline().get(HttpConnection.class))
+                .filter(Objects::nonNull)
+                .toList();
+        // In this order, so that no response offers to keep its connection after another one was closed.
+        open.forEach(HttpConnection::endAfterNextResponse);
+        open.forEach(HttpConnection::closeIfIdle);
     }
 
     /** Waits after {@link #drain} until all connections are closed, up to {@code grace}. Then closes the rest. */
