@@ -39,6 +39,9 @@ type transport interface {
 	close()
 }
 
+// newTransport is a variable, so that fault runs can observe the requests.
+var newTransport = func(m Member) transport { return &httpTransport{member: m} }
+
 // httpTransport keeps one connection between requests.
 type httpTransport struct {
 	member Member

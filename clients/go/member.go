@@ -118,7 +118,7 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		r.transport = &standaloneNode{instance: m.Instance}
 	} else {
 		logger.Printf("%s/%s: checking in at %s", m.Pool, m.Instance, strings.Join(nodes, ", "))
-		r.transport = &httpTransport{member: m}
+		r.transport = newTransport(m)
 	}
 	if m.UnelectableReason != "" {
 		r.machine.setUnelectable(r.clock.now(), shortened(m.UnelectableReason))

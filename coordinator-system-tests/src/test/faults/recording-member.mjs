@@ -1,7 +1,24 @@
 // Instance of a fault run, with the Node.js client. RecordingClient.java describes its arguments and its output.
 import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CheckpointError, Member } from '../../../../clients/node/index.js';
+import http from '../../../../clients/node/lib/http.js';
+
+const { send } = http;
+http.send = async (request, ...rest) => {
+  if (!request.path.includes(':checkIn')) return send(request, ...rest);
+  const sent = process.hrtime.bigint();
+  let response = { epoch: '0', logIndex: '0', leaseValidMs: '0' };
+  try {
+    const result = await send(request, ...rest);
+    if (result[0] === 200) response = JSON.parse(result[2]);
+    return result;
+  } finally {
+    const pool = request.path.split('/')[3], { epoch, logIndex, leaseValidMs } = response;
+    writeSync(1, `${process.hrtime.bigint()} ${pool} ${epoch} checked-in ${sent} ${logIndex} ${leaseValidMs}\n`);
+  }
+};
+// Only now, because the client keeps the function that it finds.
+const { CheckpointError, Member } = await import('../../../../clients/node/index.js');
 
 const [instance, nodes, authority, ...pools] = process.argv.slice(2);
 let written = 0;

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"log"
 	"os"
@@ -21,6 +22,7 @@ type recorder struct {
 }
 
 func main() {
+	coordinator.ObserveCheckIns(recordCheckIn)
 	failures := make(chan error)
 	for i, pool := range os.Args[4:] {
 		member := coordinator.Member{Pool: pool, Instance: os.Args[1], Nodes: os.Args[2:3], CA: os.Args[3]}
@@ -28,6 +30,20 @@ func main() {
 		go func() { failures <- member.Run(context.Background(), r.work) }()
 	}
 	log.Fatal(<-failures)
+}
+
+func recordCheckIn(pool string) func(body []byte) {
+	sent := monotonic()
+	return func(body []byte) {
+		received := monotonic()
+		response := struct{ Epoch, LogIndex, LeaseValidMs string }{"0", "0", "0"}
+		if body != nil {
+			if err := json.Unmarshal(body, &response); err != nil {
+				log.Fatal(err)
+			}
+		}
+		fmt.Println(received, pool, response.Epoch, "checked-in", sent, response.LogIndex, response.LeaseValidMs)
+	}
 }
 
 func (r *recorder) work(ctx context.Context, epoch uint64) error {

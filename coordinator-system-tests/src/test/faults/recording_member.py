@@ -1,5 +1,6 @@
 """Instance of a fault run, with the Python client. RecordingClient.java describes its arguments and its output."""
 import itertools
+import json
 import logging
 import os
 import sys
@@ -7,15 +8,34 @@ import threading
 import time
 from functools import partial
 from pathlib import Path
+from typing import Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[4] / "clients" / "python"))
 from coordinator import CheckpointError, Lease, Member  # noqa: E402
+from coordinator._http import Transport  # noqa: E402
+from coordinator._state_machine import Request  # noqa: E402
 
 NUMBERS = {pool: itertools.count(1) for pool in sys.argv[5:]}
+SEND = Transport.send
 
 
 def record(nanos: int, pool: str, lease: Lease, text: str) -> None:
     os.write(1, f"{nanos} {pool} {lease.epoch} {text}\n".encode())
+
+
+def send_and_record(transport: Transport, request: Request) -> Tuple[int, str, str]:
+    if request.leaves:
+        return SEND(transport, request)
+    sent, response = time.monotonic_ns(), {}
+    try:
+        status, retry_after, body = SEND(transport, request)
+        if status == 200:
+            response = json.loads(body)
+        return status, retry_after, body
+    finally:
+        pool = request.path.split("/")[3]
+        epoch, index, valid = (response.get(name, 0) for name in ("epoch", "logIndex", "leaseValidMs"))
+        os.write(1, f"{time.monotonic_ns()} {pool} {epoch} checked-in {sent} {index} {valid}\n".encode())
 
 
 def write(pool: str, lease: Lease) -> None:
@@ -46,6 +66,7 @@ def work(pool: str, lease: Lease) -> None:
 
 
 logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
+Transport.send = send_and_record  # type: ignore
 instance, nodes, authority, *pools = sys.argv[1:]
 for each in pools:
     Member(each, instance, nodes, ca=authority or None).start(partial(work, each))

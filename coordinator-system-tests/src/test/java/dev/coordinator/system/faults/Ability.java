@@ -82,7 +82,7 @@ enum Ability {
             }
             case PYTHON -> InstalledTools.require("python3");
             case NODE -> InstalledTools.require("node");
-            case GO -> GoProgram.build(SOURCES.resolve("recording_member.go"), folder);
+            case GO -> GoProgram.build(SOURCES.resolve("recording_member.go"), folder, "faults");
         }
     }
 

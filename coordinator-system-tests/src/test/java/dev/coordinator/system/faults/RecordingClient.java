@@ -29,6 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@code NANOSECONDS POOL EPOCH}, by CLOCK_MONOTONIC, and continues with one of:
  *
  * <ul>
+ *   <li>{@code checked-in SENT INDEX VALID_MS}: a response has arrived, and the library hasn't seen it yet. After a
+ *       failure, only the times aren't 0
  *   <li>{@code began NAME=VALUE...}: the work has started, with these checkpoints
  *   <li>{@code held}: every 20 ms; in the steady pool, which has no rival, every 200 ms. The time is read before the library is asked
  *   <li>{@code sent NAME=VALUE}, {@code confirmed NAME=VALUE}: a write. Four names take turns
@@ -133,6 +135,13 @@ final class RecordingClient {
         long at = Long.parseLong(words.get(0));
         String pool = words.get(1);
         long epoch = Long.parseLong(words.get(2));
+        if (words.get(3).equals("checked-in")) {
+            long sent = Long.parseLong(words.get(4));
+            long index = Long.parseLong(words.get(5));
+            Duration valid = Duration.ofMillis(Long.parseLong(words.get(6)));
+            history.add(new Event.ClientCheckIn(sent, at, pool, instance, index, epoch, valid));
+            return;
+        }
         TreeMap<String, Stamp> values = new TreeMap<>();
         words.stream()
                 .skip(4)

@@ -36,6 +36,7 @@ public final class RecordingMember {
     public static void main(String[] arguments) throws InterruptedException {
         PrintStream out = System.out;
         System.setOut(System.err); // for the log
+        CheckInRecorder.install(out);
         CoordinatorBuilder builder = Coordinator.to(Endpoint.parseAll(arguments[1].split(",", -1)));
         try (Coordinator coordinator = arguments[2].isEmpty()
                 ? builder.connect()

@@ -16,13 +16,14 @@ public final class GoProgram {
     private GoProgram() {}
 
     /** Builds a source file into a folder, and returns the program. Without Go, the test is skipped. */
-    public static Path build(Path source, Path folder) throws IOException, InterruptedException {
+    public static Path build(Path source, Path folder, String... tags) throws IOException, InterruptedException {
         String go = InstalledTools.require("go").toString();
         Path program = folder.resolve("member");
         Path log = folder.resolve("go.log");
         ProcessBuilder builder = new ProcessBuilder(
                         go,
                         "build",
+                        "-tags=" + String.join(",", tags),
                         "-o",
                         program.toString(),
                         source.getFileName().toString())

@@ -34,6 +34,7 @@ public final class Coverage {
     public static Map<String, Long> counts(History history) {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put("check-ins", (long) history.answers().size());
+        counts.put("check-ins of clients", (long) history.answersToClients().size());
         counts.put("reads", (long) history.all(Read.class).size());
         counts.put(
                 "expiries",

@@ -36,12 +36,29 @@ public sealed interface Event {
     /** The library has reported a write as confirmed. */
     record WriteConfirmed(long at, String pool, String name, Stamp value) implements Event {}
 
-    /**
-     * Check-in of a probe. Probes never release a lease.
-     *
-     * @param index of its log entry; 0 if it failed
-     * @param epoch that the response assigns to the sender; 0: none
-     */
+    /** A check-in and its response. */
+    sealed interface Exchange extends Event {
+
+        long sent();
+
+        long received();
+
+        /** Of its log entry; 0 if it failed. */
+        long index();
+
+        /** That the response assigns to the sender; 0: none. */
+        long epoch();
+
+        default boolean isAnswered() {
+            return index() > 0;
+        }
+    }
+
+    /** Check-in of a client library. */
+    record ClientCheckIn(long sent, long received, String pool, String instance, long index, long epoch, Duration valid)
+            implements Exchange {}
+
+    /** Check-in of a probe. Probes never release a lease. */
     record CheckIn(
             long sent,
             long received,
@@ -53,12 +70,7 @@ public sealed interface Event {
             long epoch,
             boolean isGrant,
             Duration valid)
-            implements Event {
-
-        public boolean isAnswered() {
-            return index > 0;
-        }
-    }
+            implements Exchange {}
 
     /** Linearizable read of the highest applied {@code seq} of the only instance of a pool. */
     record Read(long sent, long received, int node, String pool, long seq) implements Event {}

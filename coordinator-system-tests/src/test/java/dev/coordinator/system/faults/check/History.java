@@ -3,6 +3,7 @@ package dev.coordinator.system.faults.check;
 import static java.util.stream.Collectors.groupingBy;
 
 import dev.coordinator.system.faults.check.Event.CheckIn;
+import dev.coordinator.system.faults.check.Event.ClientCheckIn;
 import dev.coordinator.system.faults.check.Event.Held;
 import dev.coordinator.system.faults.check.Event.Settings;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ public final class History {
      */
     record Belief(String pool, String instance, long epoch, long from, long until) {
 
-        private Belief with(Belief other) {
+        Belief with(Belief other) {
             return new Belief(pool, instance, epoch, Math.min(from, other.from), Math.max(until, other.until));
         }
     }
@@ -41,6 +42,12 @@ public final class History {
 
     List<CheckIn> answers() {
         return all(CheckIn.class).stream().filter(CheckIn::isAnswered).toList();
+    }
+
+    List<ClientCheckIn> answersToClients() {
+        return all(ClientCheckIn.class).stream()
+                .filter(ClientCheckIn::isAnswered)
+                .toList();
     }
 
     Settings settings(String pool) {

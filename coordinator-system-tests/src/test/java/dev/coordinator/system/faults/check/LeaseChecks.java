@@ -3,6 +3,8 @@ package dev.coordinator.system.faults.check;
 import static java.util.stream.Collectors.groupingBy;
 
 import dev.coordinator.system.faults.check.Event.CheckIn;
+import dev.coordinator.system.faults.check.Event.ClientCheckIn;
+import dev.coordinator.system.faults.check.Event.Held;
 import dev.coordinator.system.faults.check.History.Belief;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,6 +60,26 @@ public final class LeaseChecks {
         for (CheckIn answer : history.answers()) {
             if (answer.isGrant() && answer.epoch() <= known.before(answer.sent())) {
                 violations.add(answer + " was sent after the grant of epoch " + known.before(answer.sent()));
+            }
+        }
+        return violations;
+    }
+
+    /** A library believes only after a response with that epoch, and no longer than its responses allow. */
+    static List<String> unfoundedBeliefs(History history) {
+        Map<List<Object>, Belief> allowed = new HashMap<>();
+        for (ClientCheckIn answer : history.answersToClients()) {
+            long until = answer.sent() + answer.valid().toNanos() + ROUNDING_NANOS;
+            allowed.merge(
+                    List.of(answer.pool(), answer.instance(), answer.epoch()),
+                    new Belief(answer.pool(), answer.instance(), answer.epoch(), answer.received(), until),
+                    Belief::with);
+        }
+        List<String> violations = new ArrayList<>();
+        for (Held held : history.all(Held.class)) {
+            Belief limits = allowed.get(List.of(held.pool(), held.instance(), held.epoch()));
+            if (limits == null || held.at() < limits.from() || held.at() > limits.until()) {
+                violations.add(held + ", but the responses allow " + (limits == null ? "nothing" : limits));
             }
         }
         return violations;

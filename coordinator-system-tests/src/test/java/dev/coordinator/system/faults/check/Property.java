@@ -12,6 +12,8 @@ public enum Property {
     ONE_PRIMARY(LeaseChecks::overlaps),
     /** Guarantee 2. */
     RISING_EPOCHS(LeaseChecks::fallingEpochs),
+    /** Guarantee 3, and the instance's half of guarantee 1. */
+    BELIEFS_FOLLOW_RESPONSES(LeaseChecks::unfoundedBeliefs),
     /** Guarantee 4. */
     NO_DECISION_LOST(StateChecks::lostDecisions),
     /** Guarantee 5. */

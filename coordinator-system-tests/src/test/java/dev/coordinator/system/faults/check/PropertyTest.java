@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.system.faults.check.Event.Began;
 import dev.coordinator.system.faults.check.Event.Change;
 import dev.coordinator.system.faults.check.Event.CheckIn;
+import dev.coordinator.system.faults.check.Event.ClientCheckIn;
 import dev.coordinator.system.faults.check.Event.ClientFault;
 import dev.coordinator.system.faults.check.Event.Ended;
 import dev.coordinator.system.faults.check.Event.Held;
@@ -43,6 +44,7 @@ final class PropertyTest {
             new Read(nanos(1_020), nanos(1_030), 0, "p", 1_001),
             watched("w", 1, 1, "a"),
             new Resumed("w"),
+            new ClientCheckIn(nanos(1_400), nanos(1_410), "s", "a", 1_401, 3, ofMillis(900)),
             new Held(nanos(1_500), "s", "a", 3),
             sent("c", 4, 1),
             confirmed("c", 4, 1),
@@ -104,6 +106,19 @@ final class PropertyTest {
     }
 
     @Test
+    void libraryBelievesOnlyWhatItsResponsesAllow() {
+        Property property = Property.BELIEFS_FOLLOW_RESPONSES;
+        ClientCheckIn grant = ofClient(0, 100, 1, 1);
+        holds(property, grant, held(101, "a", 1), held(900, "a", 1));
+        fails(property, grant, held(99, "a", 1));
+        fails(property, grant, held(903, "a", 1));
+        fails(property, grant, held(101, "a", 2));
+        fails(property, grant, held(101, "b", 1));
+        holds(property, grant, ofClient(500, 510, 2, 1), held(1_400, "a", 1));
+        fails(property, grant, ofClient(500, 510, 0, 0), held(1_400, "a", 1));
+    }
+
+    @Test
     void leaseLastsItsTtlFromTheLastRenewal() {
         Property property = Property.NO_EARLY_END;
         holds(property, grant(0, 10, "a", 1), grant(950, 960, "b", 2));
@@ -118,6 +133,9 @@ final class PropertyTest {
         Property property = Property.NO_DECISION_LOST;
         fails(property, answer(0, 10, 1, 7), answer(20, 30, 2, 7));
         holds(property, answer(0, 25, 1, 7), answer(20, 30, 2, 7));
+        fails(property, answer(0, 10, 1, 7), ofClient(20, 30, 7, 0));
+        fails(property, ofClient(0, 10, 7, 0), answer(20, 30, 2, 7));
+        holds(property, answer(0, 10, 1, 7), ofClient(20, 30, 0, 0), ofClient(40, 50, 8, 0));
         fails(property, answer(0, 10, 2, 7), new Stored("p", Map.of("a", 1L), Map.of()));
         fails(property, answer(0, 10, 2, 7), new Stored("p", Map.of(), Map.of()));
         holds(property, failed(0, 2), new Stored("p", Map.of("a", 1L), Map.of()));
@@ -287,6 +305,10 @@ final class PropertyTest {
 
     private static CheckIn answer(long sent, long received, long seq, long index) {
         return new CheckIn(nanos(sent), nanos(received), 0, "p", "a", seq, index, 0, false, Duration.ZERO);
+    }
+
+    private static ClientCheckIn ofClient(long sent, long received, long index, long epoch) {
+        return new ClientCheckIn(nanos(sent), nanos(received), "p", "a", index, epoch, ofMillis(epoch > 0 ? 900 : 0));
     }
 
     private static CheckIn failed(long sent, long seq) {

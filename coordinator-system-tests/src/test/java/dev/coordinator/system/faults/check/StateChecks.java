@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.coordinator.system.faults.check.Event.Began;
 import dev.coordinator.system.faults.check.Event.CheckIn;
+import dev.coordinator.system.faults.check.Event.Exchange;
 import dev.coordinator.system.faults.check.Event.Read;
 import dev.coordinator.system.faults.check.Event.Replica;
 import dev.coordinator.system.faults.check.Event.Stamp;
@@ -28,8 +29,10 @@ final class StateChecks {
     static List<String> lostDecisions(History history) {
         List<String> violations = new ArrayList<>();
         List<CheckIn> answers = history.answers();
-        HighWaterMark committed = new HighWaterMark(answers, CheckIn::received, CheckIn::index);
-        for (CheckIn answer : answers) {
+        List<Exchange> all = new ArrayList<>(answers);
+        all.addAll(history.answersToClients());
+        HighWaterMark committed = new HighWaterMark(all, Exchange::received, Exchange::index);
+        for (Exchange answer : all) {
             if (answer.index() <= committed.before(answer.sent())) {
                 violations.add(answer + " was sent after entry " + committed.before(answer.sent()) + " was answered");
             }
