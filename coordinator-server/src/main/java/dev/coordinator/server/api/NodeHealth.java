@@ -36,8 +36,8 @@ final class NodeHealth {
         return grpcHealth.getHealthService();
     }
 
-    /** Updates the reported status. */
-    void update() {
+    /** Updates the reported status. One thread at a time, so that an older status never replaces a newer one. */
+    synchronized void update() {
         ServingStatus status = problems().isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         grpcHealth.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         services.forEach(service -> grpcHealth.setStatus(service, status));
