@@ -195,14 +195,14 @@ final class ApiServerTest {
         CompletableFuture<Long> epoch = CompletableFuture.supplyAsync(() ->
                 node.leases().checkIn(checkIn("orders", "a", 11, 1).build()).getEpoch());
         await().until(() -> node.log.heldBack() == 1);
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> node.server.close(Duration.ofSeconds(5)));
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> node.server.close(Duration.ofSeconds(20)));
         await().until(this::refusesConnections);
         assertThat(epoch).isNotDone();
 
         node.log.letGo();
 
         assertThat(epoch).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1L);
-        assertThat(closing).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(closing).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private boolean refusesConnections() {

@@ -210,6 +210,7 @@ final class HttpLongPollTest {
 
     /** Sends a check-in; returns when it waits at the node. */
     private CompletableFuture<JsonObject> sendWaiting(String path) {
+        int logged = node.log.commands().size();
         CompletableFuture<JsonObject> response = CompletableFuture.supplyAsync(() -> {
             try {
                 return json(http.post(path + WAIT));
@@ -217,7 +218,9 @@ final class HttpLongPollTest {
                 throw new AssertionError(e);
             }
         });
-        await().until(() -> node.changes.longPolls().count() == 1);
+        // A long poll counts already before its check-in is applied.
+        await().until(() ->
+                node.changes.longPolls().count() == 1 && node.log.commands().size() > logged);
         return response;
     }
 

@@ -115,7 +115,10 @@ final class HttpWatchTest {
     void endedStreamSendsItsReason() throws Exception {
         try (Socket socket = http.connect()) {
             node.log.fail(CommandFailure.NO_LEADER);
-            assertThat(http.get(WATCH).statusCode()).isEqualTo(503);
+            // A rejection that takes more than half a second is sent as an event instead.
+            await().pollDelay(Duration.ZERO)
+                    .untilAsserted(
+                            () -> assertThat(http.get(WATCH).statusCode()).isEqualTo(503));
             // Browsers reconnect only to a stream that has begun.
             BufferedReader in = watch(socket, WATCH, "Accept: text/event-stream\r\n");
             next(in);

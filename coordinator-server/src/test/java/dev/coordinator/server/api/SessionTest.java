@@ -303,9 +303,10 @@ final class SessionTest {
 
     @Test
     void clientThatDoesNotReadIsDisconnected() {
+        // This call opens the connection. One that had to wait for it could be overtaken by later ones.
+        new Client().checkIn(1, checkIn("orders", "a", 11, 1));
         RecordingStreamObserver<SessionRequest, SessionResponse> observer = RecordingStreamObserver.thatIsNotRead();
         LeaseServiceGrpc.newStub(node.channel()).session(observer);
-        new Client().checkIn(1, checkIn("orders", "a", 11, 1));
         new Client().checkIn(1, checkIn("orders", "c", 13, 1));
         assertThat(takesAnotherSession()).isFalse();
 

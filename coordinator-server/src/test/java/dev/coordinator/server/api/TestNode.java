@@ -71,6 +71,9 @@ final class TestNode implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final ManagedChannel channel;
 
+    /** The server forgets its port when it stops listening. */
+    private final int port;
+
     private TestNode(ImmediateLog log, ApiServerConfig settings) throws IOException {
         this(log, settings, new CopyOnWriteArrayList<>());
     }
@@ -113,6 +116,7 @@ final class TestNode implements AutoCloseable {
                 List.of(new LocalRoute(
                         "/metrics",
                         (accept, callback) -> callback.accept(new LocalRoute.Page(200, "text/plain", "up 1\n")))));
+        this.port = server.port();
         this.channel = connect();
     }
 
@@ -226,7 +230,7 @@ final class TestNode implements AutoCloseable {
     }
 
     ManagedChannel connect() {
-        ManagedChannel opened = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+        ManagedChannel opened = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .flowControlWindow(65_535)
                 .build();
