@@ -67,15 +67,23 @@ public final class DnsServer implements AutoCloseable {
     private final Optional<AccessControl> access;
     private final StateReader stateReader;
     private final Consumer<Enum<?>> meter;
-    private final QueryLimiter queryLimiter = new QueryLimiter(System::nanoTime);
+    private final LongSupplier nanos;
+    private final QueryLimiter queryLimiter;
     private final AtomicInteger pending = new AtomicInteger();
     private final EventLoops loops = EventLoops.start("coordinator-dns", 1);
 
-    DnsServer(DnsZone zone, Optional<AccessControl> access, StateReader stateReader, Consumer<Enum<?>> meter) {
+    DnsServer(
+            DnsZone zone,
+            Optional<AccessControl> access,
+            StateReader stateReader,
+            Consumer<Enum<?>> meter,
+            LongSupplier nanos) {
         this.zone = zone;
         this.access = access;
         this.stateReader = stateReader;
         this.meter = meter;
+        this.nanos = nanos;
+        this.queryLimiter = new QueryLimiter(nanos);
     }
 
     /**
@@ -95,7 +103,7 @@ public final class DnsServer implements AutoCloseable {
             Consumer<Enum<?>> meter,
             LimitMeter limits)
             throws IOException {
-        DnsServer server = new DnsServer(new DnsZone(zone, nodes), access, stateReader, meter);
+        DnsServer server = new DnsServer(new DnsZone(zone, nodes), access, stateReader, meter, System::nanoTime);
         try {
             InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
             requireBound(new DatagramListener(
@@ -170,7 +178,7 @@ public final class DnsServer implements AutoCloseable {
             pending.decrementAndGet();
             reply.accept(DnsAnswer.without(Result.FAILED));
         } else {
-            read(question.get(), System.nanoTime() + ELECTION_NANOS, answer -> {
+            read(question.get(), nanos.getAsLong() + ELECTION_NANOS, answer -> {
                 pending.decrementAndGet();
                 reply.accept(answer);
             });
@@ -207,11 +215,11 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private void read(PoolQuestion question, long retryUntilNanos, Consumer<DnsAnswer> reply) {
-        long beganNanos = System.nanoTime();
+        long beganNanos = nanos.getAsLong();
         stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<MatchingInstance>>>() {
             @Override
             public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
-                long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) + 1;
+                long ageMillis = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganNanos) + 1;
                 reply.accept(found.map(instances -> question.answer(instances, ageMillis, zone))
                         .orElseGet(() -> DnsAnswer.without(Result.UNKNOWN_NAME)));
             }
@@ -219,7 +227,7 @@ public final class DnsServer implements AutoCloseable {
             @Override
             public void failed(CommandFailure commandFailure) {
                 if (commandFailure == CommandFailure.NO_LEADER
-                        && System.nanoTime() - retryUntilNanos < 0
+                        && nanos.getAsLong() - retryUntilNanos < 0
                         && !loops.group().isShuttingDown()) {
                     var unused = loops.group()
                             .schedule(

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
 import dev.coordinator.lease.PoolName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class WatchHub implements AutoCloseable {
 
-    private static final long CLOSING_SECONDS = 2;
+    private static final Duration CLOSING_TIME = Duration.ofSeconds(2);
 
     private final String clusterId;
     private final WatchLimits limits;
@@ -124,10 +125,15 @@ public final class WatchHub implements AutoCloseable {
     /** Like {@link #endWatches}; later changes are ignored. */
     @Override
     public void close() {
+        close(CLOSING_TIME);
+    }
+
+    /** Watchers that the hub's thread has not notified within {@code patience} are not notified. */
+    void close(Duration patience) {
         endWatches();
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) {
+            if (!thread.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {

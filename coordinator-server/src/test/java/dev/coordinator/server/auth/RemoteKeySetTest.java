@@ -80,6 +80,8 @@ final class RemoteKeySetTest {
 
         eventually(() -> known(node.showing(token(second))));
 
+        // The new keys are in use a moment before the open streams are judged again.
+        eventually(() -> assertThat(stream.failure()).isPresent());
         assertThat(stream.failure().orElseThrow().reason()).isEqualTo(CredentialProblem.BAD_CREDENTIAL);
     }
 

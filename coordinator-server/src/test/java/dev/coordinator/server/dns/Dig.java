@@ -38,6 +38,9 @@ public final class Dig {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port);
+        // The default is one second, also for TCP. After that the client silently returns the truncated response.
+        environment.put("com.sun.jndi.dns.timeout.initial", "20000");
+        environment.put("com.sun.jndi.dns.timeout.retries", "2");
         InitialDirContext context = new InitialDirContext(environment);
         try {
             return context.getAttributes(name, new String[] {type}).get(type);

@@ -48,7 +48,11 @@ final class DnsAnswersTest {
 
     private final List<Enum<?>> results = new CopyOnWriteArrayList<>();
     private final DnsServer server = new DnsServer(
-            new DnsZone("c.test", () -> List.of("10.0.0.1", "n2.example")), Optional.empty(), state, results::add);
+            new DnsZone("c.test", () -> List.of("10.0.0.1", "n2.example")),
+            Optional.empty(),
+            state,
+            results::add,
+            () -> 0);
 
     @AfterEach
     void close() {
@@ -205,7 +209,7 @@ final class DnsAnswersTest {
                 """);
         AccessControl access = AccessControl.open(rules, InstantSource.system(), System::nanoTime, new Unmeasured());
         try (DnsServer guarded =
-                new DnsServer(new DnsZone("c.test", List::of), Optional.of(access), state, results::add)) {
+                new DnsServer(new DnsZone("c.test", List::of), Optional.of(access), state, results::add, () -> 0)) {
             guarded.serve(Dig.bytes(Dig.query("billing.primary.c.test", "A")), "192.0.2.1", true, response -> {});
             guarded.serve(Dig.bytes(Dig.query("stopping.primary.c.test", "A")), "192.0.2.1", true, response -> {});
         }

@@ -48,7 +48,8 @@ final class SystemdNotifierTest {
 
     @Test
     void aWatchdogReceivesMessagesRegularly() throws IOException {
-        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address, "WATCHDOG_USEC", "4000"));
+        // Not more often, because the thread that sends them lives as long as this JVM.
+        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address, "WATCHDOG_USEC", "320000"));
 
         assertThat(receive()).isEqualTo("READY=1");
         for (int message = 0; message < 3; message++) {

@@ -86,6 +86,8 @@ final class OutboundClientTest {
     @Test
     void addressThatIsSilentInTheHandshakeLeavesTimeForTheNext() throws Exception {
         int port = serveTls(authority.leaf("h").names(GeneralName.dNSName, "hooks.test"));
+        // The first handshake of a JVM loads many classes, which must not count against the short timeout.
+        assertThat(post(client("https://hooks.test:" + port))).isEqualTo("200");
         opened.add(new ServerSocket(port, 1, SECOND));
         lookup = host -> List.of(SECOND, FIRST);
         timeout = Duration.ofSeconds(8);

@@ -40,9 +40,9 @@ final class ConcurrentPipelineTest {
 
     /**
      * Without a leader, commands fail faster than they are decided, so some runs need more commands until enough are
-     * decided.
+     * decided. The limit is a time, because millions fail while the apply thread is late.
      */
-    private static final int MAX_COMMANDS_EACH = 10 * COMMANDS_EACH;
+    private static final long MAX_SUBMITTING_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final int MIN_DECIDED = SUBMITTERS * COMMANDS_EACH / 10;
 
@@ -92,7 +92,8 @@ final class ConcurrentPipelineTest {
     }
 
     private void submitAll(CommandPipeline commandPipeline, QuotaKey quotaKey) {
-        for (int i = 0; i < COMMANDS_EACH || (i < MAX_COMMANDS_EACH && decided.get() <= MIN_DECIDED); i++) {
+        long end = System.nanoTime() + MAX_SUBMITTING_NANOS;
+        for (long i = 0; i < COMMANDS_EACH || (decided.get() <= MIN_DECIDED && System.nanoTime() - end < 0); i++) {
             Command command =
                     i % 10 == 0 ? new Command.Barrier() : PipelineFixture.renewal(new ReportedEpoch.Claimed(1));
             awaitRoom();

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -173,6 +174,10 @@ final class TlsHandshakesTest {
         }
         echo(1);
 
+        // A connection counts until a thread of the server has taken it.
+        for (EventExecutor loop : loops.group()) {
+            loop.submit(() -> {}).sync();
+        }
         // Counts turns of the thread instead of time, because handshakes also stop counting after some seconds.
         for (int turn = 0; turn < 1_000 && handshakes.isCrowded(); turn++) {
             handshakes.group().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).sync();

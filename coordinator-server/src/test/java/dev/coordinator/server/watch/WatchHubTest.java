@@ -17,6 +17,7 @@ import dev.coordinator.server.watch.Subscription.InitialState;
 import dev.coordinator.server.watch.WatchHub.Watch;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
 import dev.coordinator.server.watch.WatchHub.WatchLimits;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -233,7 +234,7 @@ final class WatchHubTest {
 
         watches.get(0).cancel();
         await().until(() -> hub.subscribe(ALL, Optional.empty(), watcher).isPresent());
-        hub.close();
+        hub.close(Duration.ofMinutes(1));
 
         watcher.awaitReceived("closing");
     }

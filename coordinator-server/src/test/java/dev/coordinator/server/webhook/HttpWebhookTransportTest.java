@@ -10,6 +10,7 @@ import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
+import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -227,11 +228,7 @@ final class HttpWebhookTransportTest {
 
     @Test
     void errorDoesNotContainTheUrl() throws Exception {
-        int port;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = closed.getLocalPort();
-        }
-        URI refused = URI.create("http://127.0.0.1:" + port + "/secret-path");
+        URI refused = URI.create("http://127.0.0.1:" + FreePorts.draw() + "/secret-path");
 
         assertThat(send(sender(refused, secret("s", NEW)))).isEqualTo(DeliveryResult.noResponse("cannot connect"));
         try (Receiver receiver = Receiver.answering(exchange -> {
