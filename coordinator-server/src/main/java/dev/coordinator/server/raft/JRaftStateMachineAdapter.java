@@ -190,6 +190,10 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         Path folder = Path.of(writer.getPath());
         long began = System.nanoTime();
         try (source) {
+            if (!Files.isDirectory(folder)) {
+                throw new IOException(
+                        "can't create a folder in " + folder.getParent() + ": is the disk full or read-only?");
+            }
             Path spare = folder.resolve("spare");
             DurableFiles.writeAtomically(spare, new byte[SPARE_BYTES]);
             SnapshotFiles.write(folder, source);

@@ -63,6 +63,7 @@ final class SnapshotMetricsTest {
         machine.onSnapshotSave(writer, ended::add);
 
         assertThat(ended).singleElement().matches(status -> status.getRaftError() == RaftError.EAGAIN);
+        assertThat(ended.get(0).getErrorMsg()).contains("can't create a folder in " + folder, "disk full");
         assertThat(events).containsExactly("failed");
     }
 
