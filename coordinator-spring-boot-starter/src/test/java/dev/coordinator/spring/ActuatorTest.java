@@ -9,7 +9,8 @@ import dev.coordinator.client.Membership;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,26 +63,26 @@ final class ActuatorTest {
     /** Otherwise a failure of the cluster would take the application out of service. */
     @Test
     void instanceThatCannotReachTheClusterIsNotDown() throws IOException {
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = socket.getLocalPort();
+        try (Socket closed = new Socket()) {
+            // Bound without listening, so that no server of another process gets the port.
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            application
+                    .withBean(
+                            Coordinator.class,
+                            () -> Coordinator.to(Endpoint.parseAll("127.0.0.1:" + closed.getLocalPort()))
+                                    .closeTimeout(Duration.ofMillis(1))
+                                    .connect())
+                    .run(context -> {
+                        HealthIndicator indicator = context.getBean(HealthIndicator.class);
+                        await().until(() -> indicator.health().getStatus().equals(Status.UNKNOWN));
+                        await().until(() -> indicator.health().getDetails().containsKey("failure"));
+                        assertThat(context.getBean(MeterRegistry.class)
+                                        .get("coordinator.client.failing")
+                                        .gauge()
+                                        .value())
+                                .isEqualTo(1);
+                    });
         }
-        application
-                .withBean(
-                        Coordinator.class,
-                        () -> Coordinator.to(Endpoint.parseAll("127.0.0.1:" + closedPort))
-                                .closeTimeout(Duration.ofMillis(1))
-                                .connect())
-                .run(context -> {
-                    HealthIndicator indicator = context.getBean(HealthIndicator.class);
-                    await().until(() -> indicator.health().getStatus().equals(Status.UNKNOWN));
-                    await().until(() -> indicator.health().getDetails().containsKey("failure"));
-                    assertThat(context.getBean(MeterRegistry.class)
-                                    .get("coordinator.client.failing")
-                                    .gauge()
-                                    .value())
-                            .isEqualTo(1);
-                });
     }
 
     @Test

@@ -174,6 +174,10 @@ final class ClusterProbeTest {
         group.start(A);
         group.start(B);
         group.awaitLeader();
+        // A node reports the last sample of its status.
+        TestGroup.awaitFromNow()
+                .until(() -> group.node(A).status().lastLogIndex() > 0
+                        && group.node(B).status().lastLogIndex() > 0);
         return group;
     }
 

@@ -2,12 +2,10 @@ package dev.coordinator.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
-import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogReplayer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -159,20 +157,16 @@ final class DamagedDataTest {
             for (NodeId node : group.members()) {
                 group.start(node);
             }
-            List<String> entries = new ArrayList<>(group.appendMany("before", 10));
             NodeId late = group.someFollower();
             NodeId leader = group.awaitLeader();
+            // The position excludes the last write, so there must be an earlier one.
+            TestGroup.awaitFromNow().until(() -> group.node(late).logWrites().count() > 0);
+            List<String> entries = new ArrayList<>(group.appendMany("before", 10));
             group.awaitEverywhere(entries);
             group.stop(late);
             assertThat(LogPositionFile.read(group.folder(late).resolve("meta"))).isPositive();
             for (int round = 0; round < 3; round++) {
-                entries.addAll(group.appendMany("more" + round + "-", 150));
-                entries.addAll(group.appendMany("due" + round + "-", 1));
-                long reached = group.node(leader).status().appliedIndex();
-                await().atMost(TestGroup.TIMEOUT)
-                        .until(() -> SnapshotMetadata.latestIndex(
-                                        group.folder(leader).resolve("snapshot"))
-                                > reached - 150);
+                entries.addAll(group.appendUntilSnapshot(leader, "more" + round + "-", 150));
             }
             group.start(late);
             group.awaitEverywhere(entries);

@@ -61,8 +61,9 @@ final class DivergedLogTest {
 
             assertThat(group.whyStopped(A).orElseThrow())
                     .startsWith("this node has applied other log entries than the majority (b, c)");
-            assertThat(group.node(B).checksum().latest())
-                    .isEqualTo(group.node(C).checksum().latest());
+            TestGroup.awaitFromNow()
+                    .untilAsserted(() -> assertThat(group.node(B).checksum().latest())
+                            .isEqualTo(group.node(C).checksum().latest()));
             group.stop(A);
             assertThatExceptionOfType(DataDirectoryException.class)
                     .isThrownBy(() -> start(group, A))
@@ -99,9 +100,7 @@ final class DivergedLogTest {
             for (NodeId node : group.members()) {
                 start(group, node);
             }
-            group.appendMany("before", 150);
-            group.appendMany("due", 1);
-            awaitSnapshot(group, A);
+            group.appendUntilSnapshot(A, "before", 150);
             group.stop(A);
             group.appendMany("meanwhile", 30);
             start(group, A);
@@ -109,11 +108,9 @@ final class DivergedLogTest {
             awaitSameChecksums(group);
 
             group.stop(B);
+            NodeId leader = group.awaitLeader();
             for (int round = 0; round < 3; round++) {
-                group.appendMany("round" + round + "-", 150);
-                group.appendMany("due", 1);
-                long reached = group.node(C).status().appliedIndex();
-                await().atMost(TestGroup.TIMEOUT).until(() -> newestSnapshot(group, C) > reached - 150);
+                group.appendUntilSnapshot(leader, "round" + round + "-", 150);
             }
             start(group, B);
             awaitSameChecksums(group);
@@ -136,9 +133,7 @@ final class DivergedLogTest {
             for (NodeId node : group.members()) {
                 start(group, node);
             }
-            group.appendMany("before", 150);
-            group.appendMany("due", 1);
-            awaitSnapshot(group, A);
+            group.appendUntilSnapshot(A, "before", 150);
             group.stop(A);
             Path snapshot = SnapshotMetadata.newestFolder(group.folder(A).resolve("snapshot"))
                     .orElseThrow();
@@ -238,14 +233,6 @@ final class DivergedLogTest {
         assertThat(group.members().stream()
                         .filter(node -> group.whyStopped(node).isPresent()))
                 .isEmpty();
-    }
-
-    private static void awaitSnapshot(TestGroup group, NodeId node) {
-        await().atMost(TestGroup.TIMEOUT).until(() -> newestSnapshot(group, node) > 0);
-    }
-
-    private static long newestSnapshot(TestGroup group, NodeId node) throws IOException {
-        return SnapshotMetadata.latestIndex(group.folder(node).resolve("snapshot"));
     }
 
     private static void makeLead(TestGroup group, NodeId wanted) {

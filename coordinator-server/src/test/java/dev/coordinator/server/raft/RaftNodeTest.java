@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,8 +86,10 @@ final class RaftNodeTest {
             group.awaitEverywhere(group.appendMany("e", 20));
 
             for (NodeId node : List.of(group.awaitLeader(), group.someFollower())) {
+                // The two others may have committed the entries.
+                TestGroup.awaitFromNow()
+                        .until(() -> group.node(node).logWrites().count() > 0);
                 WriteLatency writes = group.node(node).logWrites();
-                assertThat(writes.count()).isPositive();
                 assertThat(writes.median()).isPositive().isLessThanOrEqualTo(writes.p99());
                 assertThat(writes.p99()).isLessThanOrEqualTo(writes.max());
             }
@@ -123,6 +124,8 @@ final class RaftNodeTest {
             group.node(others.get(drained)).setDraining(true);
             long before = timesLeading(group, others.get(drained));
 
+            // First, because stop shortens the timeouts: an election could overtake a slow transfer.
+            group.node(old).close();
             group.stop(old);
 
             assertThat(group.awaitLeader()).isEqualTo(others.get(1 - drained));
@@ -219,10 +222,8 @@ final class RaftNodeTest {
     @Test
     void nodeStartsFromItsSnapshotAndTheLogAfterIt() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, 100)) {
-            List<String> entries = new ArrayList<>(group.appendMany("before", 150));
-            entries.addAll(group.appendMany("due", 1));
             NodeId follower = group.someFollower();
-            await().atMost(TestGroup.TIMEOUT).until(() -> snapshots(group, follower), count -> count >= 1);
+            List<String> entries = group.appendUntilSnapshot(follower, "before", 150);
             entries.addAll(group.appendMany("after", 20));
             group.awaitEverywhere(entries);
             group.stop(follower);
@@ -242,11 +243,7 @@ final class RaftNodeTest {
             group.stop(follower);
             NodeId leader = group.awaitLeader();
             for (int round = 0; round < 4; round++) {
-                int before = snapshotNames(group, leader).hashCode();
-                entries.addAll(group.appendMany("round" + round + "-", 150));
-                entries.addAll(group.appendMany("due" + round + "-", 1));
-                await().atMost(TestGroup.TIMEOUT)
-                        .until(() -> snapshotNames(group, leader).hashCode(), now -> now != before);
+                entries.addAll(group.appendUntilSnapshot(leader, "round" + round + "-", 150));
             }
 
             group.start(follower);
@@ -334,17 +331,5 @@ final class RaftNodeTest {
         return group.whyStopped(node)
                 .filter(why -> why.contains("could not be applied"))
                 .isPresent();
-    }
-
-    private static long snapshots(TestGroup group, NodeId node) {
-        return snapshotNames(group, node).size();
-    }
-
-    private static List<String> snapshotNames(TestGroup group, NodeId node) {
-        String[] names =
-                group.folder(node).resolve("snapshot").toFile().list((folder, name) -> name.startsWith("snapshot_"));
-        return Optional.ofNullable(names).map(List::of).orElse(List.of()).stream()
-                .sorted()
-                .toList();
     }
 }

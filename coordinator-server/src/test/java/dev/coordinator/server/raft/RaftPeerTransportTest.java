@@ -37,7 +37,7 @@ final class RaftPeerTransportTest {
 
     @Test
     void responseMayBeImmediateOrDelayed() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             CompletableFuture<PeerTransport.PeerResponder> later = new CompletableFuture<>();
             group.node(B).peers().serve((request, response) -> {
                 if (request.length == 0) {
@@ -56,9 +56,26 @@ final class RaftPeerTransportTest {
         }
     }
 
+    /** Each attempt has a new transport. */
+    @Test
+    void firstRequestWaitsForItsConnection() throws IOException {
+        try (TestGroup group = twoOfThree()) {
+            group.node(B).peers().serve((request, response) -> response.send(request));
+
+            TestGroup.awaitFromNow().untilAsserted(() -> {
+                RaftPeerTransport unconnected = newTransport(group, group.clusterId());
+                RecordingPeerCallback ending = new RecordingPeerCallback();
+                unconnected.send(B, "hello".getBytes(StandardCharsets.UTF_8), LONG, ending);
+                String how = ending.how();
+                unconnected.close();
+                assertThat(how).isEqualTo("answered hello");
+            });
+        }
+    }
+
     @Test
     void messagesUpToTheLimitAreDelivered() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             group.node(B).peers().serve((request, response) -> response.send(request));
             byte[] largest = new byte[PeerRpcMessage.MAX_BYTES];
             Arrays.fill(largest, (byte) 'x');
@@ -76,7 +93,7 @@ final class RaftPeerTransportTest {
 
     @Test
     void requestToAnUnreachableNodeIsNotSent() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             long before = System.nanoTime();
 
             assertThat(ask(group.node(A), ABSENT, "hello", LONG)).isEqualTo("not sent");
@@ -89,22 +106,16 @@ final class RaftPeerTransportTest {
 
     @Test
     void nodeWithoutAHandlerRejectsRequests() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             assertThat(ask(group.node(A), B, "hello", LONG)).isEqualTo("not sent");
         }
     }
 
     @Test
     void requestOfAnotherClusterIsRejected() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             group.node(B).peers().serve((request, response) -> response.send(request));
-            RaftPeerTransport foreign = new RaftPeerTransport(
-                    "another",
-                    A,
-                    new PeerAddressResolver(group.rosterHolder()),
-                    Optional.empty(),
-                    () -> new NodeInfo(A, StorageId.FIRST, 0, false),
-                    rosterReceiver -> {});
+            RaftPeerTransport foreign = newTransport(group, "another");
 
             RecordingPeerCallback ending = new RecordingPeerCallback();
             foreign.send(B, new byte[1], LONG, ending);
@@ -116,7 +127,7 @@ final class RaftPeerTransportTest {
 
     @Test
     void timeoutAndFailureAreUnknownOutcomes() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             group.node(B).peers().serve((request, response) -> {
                 if (request.length > 6) {
                     throw new IllegalStateException("as the test asked");
@@ -133,7 +144,7 @@ final class RaftPeerTransportTest {
 
     @Test
     void closingPeerLeavesRequestsUnknown() throws IOException {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             CompletableFuture<Boolean> arrived = new CompletableFuture<>();
             group.node(B).peers().serve((request, response) -> arrived.complete(true));
             RecordingPeerCallback ending = new RecordingPeerCallback();
@@ -148,7 +159,7 @@ final class RaftPeerTransportTest {
 
     @Test
     void broadcastReachesConnectedNodesWithoutAResponse() throws Exception {
-        try (TestGroup group = twoOfThree()) {
+        try (TestGroup group = connected()) {
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
             group.node(B).peers().serve((request, response) -> {
                 received.add(new String(request, StandardCharsets.UTF_8));
@@ -184,6 +195,23 @@ final class RaftPeerTransportTest {
 
             assertThat(received.join()).isEqualTo("news");
         }
+    }
+
+    /** A request waits only briefly for its connection, and is not sent if the machine pauses. */
+    private TestGroup connected() throws IOException {
+        TestGroup group = twoOfThree();
+        TestGroup.awaitNodeInfo(group.node(A).voterConfiguration(), group.address(B));
+        return group;
+    }
+
+    private static RaftPeerTransport newTransport(TestGroup group, String clusterId) {
+        return new RaftPeerTransport(
+                clusterId,
+                A,
+                new PeerAddressResolver(group.rosterHolder()),
+                Optional.empty(),
+                () -> new NodeInfo(A, StorageId.FIRST, 0, false),
+                rosterReceiver -> {});
     }
 
     private TestGroup twoOfThree() throws IOException {

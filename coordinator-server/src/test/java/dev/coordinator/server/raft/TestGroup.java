@@ -12,6 +12,9 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.VoterConfiguration;
+import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.tls.ListenerTls;
@@ -28,7 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * Nodes of one Raft group in this process, on loopback. Elections are fast, but a leader that {@link #awaitLeader} has
@@ -286,6 +292,47 @@ final class TestGroup implements AutoCloseable {
             }
         });
         return entries;
+    }
+
+    /**
+     * Appends enough entries for a snapshot, and waits until the node has one with some of them; returns them in order.
+     * Only a later entry triggers a snapshot, and none while the previous one is being finished. So a node that was
+     * late gets another entry each second.
+     */
+    List<String> appendUntilSnapshot(NodeId node, String prefix, int count) {
+        long before = running.values().stream()
+                .mapToLong(each -> each.status().appliedIndex())
+                .max()
+                .orElseThrow();
+        List<String> entries = appendMany(prefix, count);
+        entries.addAll(appendMany(prefix + "due", 1));
+        AtomicInteger polls = new AtomicInteger();
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
+            boolean isTaken = SnapshotMetadata.latestIndex(folder(node).resolve("snapshot")) > before;
+            if (!isTaken && polls.incrementAndGet() % 10 == 0) {
+                entries.addAll(appendMany(prefix + "overdue" + polls + "-", 1));
+            }
+            return isTaken;
+        });
+        return entries;
+    }
+
+    /** Asks until there is an answer: a request waits only briefly for its connection. */
+    static NodeInfo awaitNodeInfo(VoterConfiguration asking, HostPort address) {
+        return awaitFromNow()
+                .until(
+                        () -> {
+                            CompletableFuture<Optional<NodeInfo>> answer = new CompletableFuture<>();
+                            asking.requestNodeInfo(address, answer::complete);
+                            return answer.join();
+                        },
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** For a condition that usually holds already. */
+    static ConditionFactory awaitFromNow() {
+        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO);
     }
 
     void awaitEverywhere(List<String> entries) {

@@ -48,7 +48,11 @@ final class VoterConfigurationTest {
             ClusterMember fourth = joining(group, D);
             assertThat(group.node(D).isAwaitingJoin()).isTrue();
 
-            assertThat(outcome(done -> leader(group).addVoter(fourth, done))).isEmpty();
+            // An attempt waits only 50 ms for the connection.
+            TestGroup.awaitFromNow()
+                    .untilAsserted(() -> assertThat(
+                                    outcome(done -> leader(group).addVoter(fourth, done)))
+                            .isEmpty());
 
             assertThat(voters(group).storageIds())
                     .containsEntry(D, fourth.storageId())
@@ -67,10 +71,7 @@ final class VoterConfigurationTest {
         try (TestGroup group = three(20)) {
             List<String> entries = new ArrayList<>();
             for (int round = 0; round < 3; round++) {
-                List<String> before = snapshots(group);
-                entries.addAll(group.appendMany("e" + round + "-", 100));
-                entries.addAll(group.appendMany("due" + round + "-", 1));
-                await().atMost(TestGroup.TIMEOUT).until(() -> !snapshots(group).equals(before));
+                entries.addAll(group.appendUntilSnapshot(leaderOf(group), "e" + round + "-", 100));
             }
             group.addUnstartedMember("d", TestGroup.freeAddress());
             ClusterMember fourth = memberOf(group, D, group.makeJoining(D));
@@ -80,22 +81,13 @@ final class VoterConfigurationTest {
                             RosterHistory.of(rosterHolder.current().with(fourth.withState(MemberState.JOINING)))));
             group.start(D, new RosterHolder(new Roster(0, List.of(fourth))));
 
-            CompletableFuture<Optional<NodeInfo>> there = new CompletableFuture<>();
-            leader(group).requestNodeInfo(fourth.raft(), there::complete);
-            assertThat(there.orTimeout(20, TimeUnit.SECONDS).join()).isPresent();
+            TestGroup.awaitNodeInfo(leader(group), fourth.raft());
             await().atMost(TestGroup.TIMEOUT)
                     .until(() -> outcome(done -> leader(group).addVoter(fourth, done))
                             .isEmpty());
 
             group.awaitEverywhere(entries);
         }
-    }
-
-    /** Snapshots of the leader. */
-    private static List<String> snapshots(TestGroup group) {
-        String[] names =
-                group.folder(leaderOf(group)).resolve("snapshot").toFile().list((folder, name) -> name.contains("_"));
-        return names == null ? List.of() : List.of(names);
     }
 
     @Test
@@ -197,13 +189,9 @@ final class VoterConfigurationTest {
     @Test
     void nodeReportsItsIdentity() throws IOException {
         try (TestGroup group = three()) {
-            HostPort there = group.address(C);
-            CompletableFuture<Optional<NodeInfo>> answer = new CompletableFuture<>();
+            NodeInfo answer = TestGroup.awaitNodeInfo(leader(group), group.address(C));
 
-            leader(group).requestNodeInfo(new HostPort(there.host(), there.port()), answer::complete);
-
-            assertThat(answer.orTimeout(20, TimeUnit.SECONDS).join().map(NodeInfo::node))
-                    .contains(C);
+            assertThat(answer.node()).isEqualTo(C);
         }
     }
 
