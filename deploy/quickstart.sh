@@ -43,7 +43,7 @@ nodes=(n1 n2 n3)
 instances=(instance-a instance-b instance-c)
 check_in_interval=1s
 # Short for a demo, but longer than an election on a busy machine.
-lease_ttl=6s
+lease_ttl=8s
 
 while (($#)); do
   case $1 in
@@ -370,8 +370,9 @@ start_nodes() {
   done
   for culprit in "${nodes[@]}"; do
     await 180 "a leader" has_leader
+    ((reachable < ${#nodes[@]})) || break
   done
-  await 60 "a response of all nodes" all_respond
+  ((reachable == ${#nodes[@]})) || await 60 "a response of all nodes" all_respond
   show "$leader became leader in term $term, $(seconds $(($(now_millis) - began))) after the start."
   culprit=
 }
@@ -387,9 +388,8 @@ start_nodes_again() {
     start_node "$node"
     say "$node was restarted: process $(pid_of "$node" || printf '(ended)')"
   done
-  for culprit in "${down[@]}"; do
-    await 60 "a response of $culprit" all_respond
-  done
+  culprit=${down[0]}
+  await 60 "a response of all nodes" all_respond
   culprit=
 }
 
@@ -472,7 +472,7 @@ show_leader_change() {
   await 60 "another leader" has_leader "$killed"
   show "$leader became leader in term $term, within $(seconds $(($(now_millis) - at)))."
   # Longer than the lease: without check-ins, it would have ended.
-  await 30 "a renewed lease" is_past $((at + 7000))
+  await 30 "a renewed lease" is_past $((at + 9000))
   for name in "${instances[@]}"; do
     # A standby may log the earlier change of the primary only now.
     events='(PRIMARY|SUPERSEDED)'
