@@ -8,6 +8,9 @@ import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,69 +54,19 @@ class BenchIT {
     @Test
     void everyBenchmarkCountsItsRequestsAndDeletesItsPools() throws Exception {
         assertThat(number(bench("registration", "--pools", "40"), "answered")).isEqualTo(120);
-        for (String callStyle : new String[] {"session", "unary"}) {
-            JsonObject closed = bench(
-                    "check-ins",
-                    "--by",
-                    callStyle,
-                    "--pools",
-                    "20",
-                    "--in-flight",
-                    "8",
-                    "--warm-up",
-                    "0",
-                    "--duration",
-                    "3s");
-            assertThat(number(closed, "answered")).isGreaterThan(8);
-            assertThat(number(closed, "failed")).isZero();
-        }
         String http = cluster.nodes().http(0);
-        JsonObject byHttp = bench(
-                "check-ins",
-                "--by",
-                "http",
-                "--http",
-                http,
-                "--pools",
-                "20",
-                "--in-flight",
-                "8",
-                "--duration",
-                "3s",
-                "--warm-up",
-                "0");
-        assertThat(number(byHttp, "answered")).isGreaterThan(8);
-        assertThat(number(byHttp, "failed")).isZero();
-        JsonObject site = bench(
-                "site",
-                "--http",
-                http,
-                "--instances",
-                "30",
-                "--ramp",
-                "0",
-                "--warm-up",
-                "0",
-                "--interval",
-                "100ms",
-                "--duration",
-                "4s");
-        assertThat(number(site, "answered")).isPositive();
-        assertThat(number(site, "primaries")).isEqualTo(10);
-        assertThat(number(site, "lostLeases")).isZero();
-        JsonObject paced = bench(
-                "check-ins",
-                "--pools",
-                "20",
-                "--in-flight",
-                "60",
-                "--rate",
-                "50",
-                "--duration",
-                "2s",
-                "--warm-up",
-                "0");
-        assertThat(number(paced, "answered") + number(paced, "failed")).isEqualTo(100);
+        for (String callStyle : new String[] {"session", "unary", "http --http " + http}) {
+            assertThat(briefly(8, "check-ins --pools 20 --in-flight 8 --by " + callStyle))
+                    .allSatisfy(closed -> assertThat(number(closed, "failed")).isZero());
+        }
+        assertThat(briefly(0, "site --instances 30 --ramp 0 --interval 100ms --http " + http))
+                .allSatisfy(site -> {
+                    assertThat(number(site, "primaries")).isEqualTo(10);
+                    assertThat(number(site, "lostLeases")).isZero();
+                });
+        assertThat(briefly(0, "check-ins --pools 20 --in-flight 60 --rate 200"))
+                .allSatisfy(paced -> assertThat(number(paced, "answered") + number(paced, "failed"))
+                        .isEqualTo(100));
         for (String cause : new String[] {"resign", "switchover", "death"}) {
             assertThat(number(bench("failover", "--by", cause, "--moves", "3"), "answered"))
                     .as(cause)
@@ -168,6 +121,27 @@ class BenchIT {
         assertThat(cli.runJson("pools").getAsJsonArray("pools"))
                 .extracting(pool -> pool.getAsJsonObject().get("state").getAsString())
                 .containsOnly("POOL_STATE_DELETED");
+    }
+
+    /**
+     * Runs a benchmark for half a second, and again until it has more than this many responses, because a pause may
+     * last longer. Returns the reports of all runs.
+     */
+    private List<JsonObject> briefly(int responses, String benchmark) {
+        String[] arguments = ("-o json bench " + benchmark + " --warm-up 0 --duration 500ms").split(" ", -1);
+        List<JsonObject> reports = new ArrayList<>();
+        await(benchmark)
+                .atMost(ClusterFixture.PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> {
+                    ClusterCli.Result result = cli.run(arguments);
+                    assertThat(result.out()).as("%s", result).isNotBlank();
+                    JsonObject report = ClusterCli.parseJson(result.out());
+                    reports.add(report);
+                    assertThat(result.status()).as("%s", result).isEqualTo(number(report, "answered") > 0 ? 0 : 1);
+                    return number(report, "answered") > responses;
+                });
+        return reports;
     }
 
     private JsonObject bench(String... arguments) throws Exception {

@@ -130,12 +130,11 @@ final class MembershipIT {
             assertThat(stepsDown).hasValue(0);
             assertThat(members.stream().filter(Membership::isPrimary)).hasSize(POOLS);
             assertThat(Set.copyOf(leaders.values())).hasSizeGreaterThan(1);
-            assertThat(await().atMost(PATIENCE)
-                            .until(this::leader, Optional::isPresent)
-                            .orElseThrow()
-                            .getNodesList())
-                    .extracting(Node::getNodeId)
-                    .containsExactly("n2", "n3", "n4");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(leader())
+                            .hasValueSatisfying(leader -> assertThat(leader.getNodesList())
+                                    .extracting(Node::getNodeId)
+                                    .containsExactly("n2", "n3", "n4")));
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(changes())
                             .containsSubsequence(
@@ -211,6 +210,7 @@ final class MembershipIT {
     }
 
     private void add(int node) {
+        nodes.add(node); // It may lead as soon as it votes.
         runOnLeader(stub -> stub.addNode(AddNodeRequest.newBuilder()
                 .setNodeId("n" + node)
                 .setApiAddress(cluster.api(node))
@@ -220,7 +220,6 @@ final class MembershipIT {
                 .until(() -> leader().flatMap(status -> listed(status, node))
                         .filter(listed -> listed.getStanding() == NodeStanding.NODE_STANDING_MEMBER)
                         .isPresent());
-        nodes.add(node);
     }
 
     private void remove(int node, boolean permanently) throws InterruptedException {
