@@ -132,9 +132,6 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
      * @throws StatusRuntimeException at once when the node isn't reached in time; later from the iterator
      */
     <Q, A> Iterator<A> openStream(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.enterIdle();
-        }
         awaitConnection(timeout);
         return ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
     }
@@ -147,15 +144,16 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
         Context.CancellationListener cancelled = ended -> stateChanged.release();
         context.addListener(cancelled, Runnable::run);
         try {
+            if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                // The network thread may execute this later. Until then, a call would get the old failure.
+                channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, stateChanged::release);
+                channel.enterIdle();
+                awaitChange(stateChanged, endNanos);
+            }
             ConnectivityState state = channel.getState(true);
             while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
                 channel.notifyWhenStateChanged(state, stateChanged::release);
-                if (!stateChanged.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    throw Status.DEADLINE_EXCEEDED.asRuntimeException();
-                }
-                if (context.isCancelled()) {
-                    throw Status.CANCELLED.asRuntimeException();
-                }
+                awaitChange(stateChanged, endNanos);
                 state = channel.getState(true);
             }
         } catch (InterruptedException interrupted) {
@@ -163,6 +161,15 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
             throw Status.CANCELLED.withCause(interrupted).asRuntimeException();
         } finally {
             context.removeListener(cancelled);
+        }
+    }
+
+    private static void awaitChange(Semaphore stateChanged, long endNanos) throws InterruptedException {
+        if (!stateChanged.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+        }
+        if (Context.current().isCancelled()) {
+            throw Status.CANCELLED.asRuntimeException();
         }
     }
 }
