@@ -32,7 +32,7 @@ public final class CliRunner {
     private TextLayout layout = TextLayout.NONE;
     private Path root = Path.of("/nonexistent");
     private Path home = root;
-    private Runnable interrupt = () -> {};
+    private volatile Runnable interrupt = () -> {};
     private byte[] input = {};
     private Optional<String> typed = Optional.empty();
 

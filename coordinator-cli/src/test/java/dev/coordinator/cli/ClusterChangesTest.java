@@ -79,9 +79,10 @@ class ClusterChangesTest extends ThreeNodeTestCase {
                 1,
                 cli.run(Stream.concat(replace.stream(), Stream.of("--wait-for", "1ms"))
                         .toArray(String[]::new)));
-        CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run(replace.toArray(String[]::new)));
-        await().until(() -> cli.out().contains("n4"));
-        cli.pressCtrlC();
+        CliRunner second = new CliRunner().at(one); // Without the output of the first run.
+        CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> second.run(replace.toArray(String[]::new)));
+        await().until(() -> second.out().contains("n4"));
+        second.pressCtrlC();
 
         golden.check(0, run.get(20, TimeUnit.SECONDS));
         assertThat(two.requests(RemoveNodeRequest.class)).isEmpty();

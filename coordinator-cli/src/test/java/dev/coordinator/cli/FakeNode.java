@@ -1,5 +1,7 @@
 package dev.coordinator.cli;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
@@ -30,8 +32,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +55,7 @@ public final class FakeNode implements AutoCloseable {
     private final List<Object> requests = new CopyOnWriteArrayList<>();
     private final List<String> shown = new CopyOnWriteArrayList<>();
     private final Server server;
+    private final SocketAddress socketAddress;
     private final String address;
 
     public FakeNode() {
@@ -58,15 +64,16 @@ public final class FakeNode implements AutoCloseable {
 
     /** Node with these credentials, such as for TLS. */
     public FakeNode(ServerCredentials credentials) {
-        server = started(NettyServerBuilder.forAddress(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.draw()), credentials));
+        socketAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.draw());
+        server = started(NettyServerBuilder.forAddress(socketAddress, credentials));
         address = "127.0.0.1:" + server.getPort();
     }
 
     /** Node that listens at a Unix domain socket. */
     public FakeNode(Path socket) {
         EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("fake-node", true));
-        server = started(NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
+        socketAddress = UnixDomainSocketAddress.of(socket);
+        server = started(NettyServerBuilder.forAddress(socketAddress)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .channelType(NioServerDomainSocketChannel.class));
@@ -177,8 +184,24 @@ public final class FakeNode implements AutoCloseable {
                 .build();
     }
 
+    /** Returns when no connection is served any more, and new ones are refused. */
     @Override
     public void close() {
         server.shutdownNow();
+        await().dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> server.isTerminated() && !isListening());
+    }
+
+    /** Java closes a listening socket only at the next turn of its selector, which gRPC doesn't wait for. */
+    private boolean isListening() {
+        try (SocketChannel probe = SocketChannel.open(socketAddress)) {
+            return probe.isOpen();
+        } catch (IOException refused) {
+            return false;
+        }
     }
 }

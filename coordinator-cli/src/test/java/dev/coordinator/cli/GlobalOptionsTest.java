@@ -62,7 +62,7 @@ class GlobalOptionsTest {
 
     @Test
     void aProfileOfTheCommandLineOverridesTheEnvironment() throws IOException {
-        config("[here]", "# ours", "endpoints = " + node.address(), "output = json", "timeout = 3s");
+        config("[here]", "# ours", "endpoints = " + node.address(), "output = json", "timeout = 30s");
         cli.with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
         Result result = cli.run("pools", "--profile", "here");

@@ -39,7 +39,8 @@ class JoinTest {
 
     @Test
     void aPrimaryLeavesOnCtrlC() throws Exception {
-        answer(held(17));
+        // With a short interval, the client would send its request to leave again after 250 ms.
+        answer(held(17), 30_000);
 
         CompletableFuture<Result> run = joins("--priority=5", "--address=10.0.0.1:80", "--label=zone=a");
         awaitOutput("PRIMARY");
@@ -136,13 +137,13 @@ class JoinTest {
     @Test
     void eventsAreOnePerLine() throws Exception {
         answer(standby(17, "app-2"));
-        golden.replace("\\S+ +unanswered .*LeaseService/Session.*\n\\S+ +answered\n", "")
-                .replace("\\d{4}(-\\d\\d){2}T\\d\\d(:\\d\\d){2}\\.\\d{3}", "TIME");
+        golden.replace("\\d{4}(-\\d\\d){2}T\\d\\d(:\\d\\d){2}\\.\\d{3}", "TIME");
 
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run("join", "orders", "app-1"));
         awaitOutput("ANOTHER_HOLDS");
+        Result result = ctrlC(run);
 
-        golden.check(0, ctrlC(run));
+        golden.check(0, new Result(result.command(), result.status(), withoutDelays(result.out()), result.err()));
     }
 
     @Test
@@ -182,7 +183,7 @@ class JoinTest {
     }
 
     private void awaitOutput(String text) {
-        await().until(() -> cli.out().contains(text));
+        await().until(() -> withoutDelays(cli.out()).contains(text));
     }
 
     private Result ctrlC(CompletableFuture<Result> run) throws Exception {
@@ -192,12 +193,27 @@ class JoinTest {
     }
 
     /**
-     * Name and fields of each event. The client first tries a stream, which the node doesn't have; whether that is reported is a
-     * matter of timing.
+     * Removes the events that depend on timing. The client first tries a stream, which the node doesn't have, and a
+     * response may be late. Other events may come before the one that ends such a failure, and the run may end first.
      */
+    private static String withoutDelays(String out) {
+        StringBuilder kept = new StringBuilder();
+        boolean isDelayed = false;
+        for (String line : out.lines().toList()) {
+            if (line.matches(".*unanswered.*(LeaseService/Session|no response in time).*")) {
+                isDelayed = true;
+            } else if (isDelayed && line.matches(".*\\banswered\\b.*")) {
+                isDelayed = false;
+            } else {
+                kept.append(line).append('\n');
+            }
+        }
+        return kept.toString();
+    }
+
+    /** Name and fields of each event. */
     private static List<String> events(Result result) {
-        return result.out()
-                .replaceFirst(".*\"unanswered\".*LeaseService/Session.*\n.*\"answered\".*\n", "")
+        return withoutDelays(result.out())
                 .lines()
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(event -> event.get("event").getAsString()
@@ -211,8 +227,12 @@ class JoinTest {
     }
 
     private void answer(CheckInResponse.Builder answer) {
+        answer(answer, 50);
+    }
+
+    private void answer(CheckInResponse.Builder answer, int intervalMillis) {
         CheckInResponse template =
-                answer.setNextCheckInMs(50).setClusterId("test").build();
+                answer.setNextCheckInMs(intervalMillis).setClusterId("test").build();
         node.answers(
                 LeaseServiceGrpc.getCheckInMethod(),
                 question -> template.toBuilder().setSeq(question.getSeq()).build());

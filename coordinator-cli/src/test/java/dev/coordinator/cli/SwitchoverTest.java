@@ -166,7 +166,7 @@ class SwitchoverTest {
         watchSends(changed(DRAINING), changed(VACATED));
 
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run("switchover", "orders"));
-        await().until(() -> !cli.err().isEmpty());
+        await().until(() -> cli.out().contains("released") && !cli.err().isEmpty());
         cli.pressCtrlC();
 
         golden.check(0, run.get(20, TimeUnit.SECONDS));

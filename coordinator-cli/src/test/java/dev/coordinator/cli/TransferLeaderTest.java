@@ -10,8 +10,9 @@ import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import dev.coordinator.v1.TransferLeadershipResponse;
+import java.time.Duration;
 import java.util.EnumSet;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Transfers of leadership, which are complete when the requested change has happened, and not before. */
@@ -129,14 +130,30 @@ class TransferLeaderTest extends ThreeNodeTestCase {
     }
 
     @Test
-    void ctrlCWaitsUntilTheJsonIsWritten() throws Exception {
+    void ctrlCWaitsUntilTheJsonIsWritten() {
+        // Ctrl-C waits for one second at most. If the machine pauses for that long, the output is rightly cut off.
+        Interruption interruption = await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(this::interruptTransfer, seen -> seen.waited().toSeconds() < 1);
+
+        assertThat(interruption.out())
+                .contains("\"moved\": false", "\"leaderId\": \"n2\"")
+                .endsWith("}\n");
+        assertThat(interruption.err()).isNotEmpty();
+    }
+
+    /** How long Ctrl-C has waited, and the output at that moment. */
+    private record Interruption(Duration waited, String out, String err) {}
+
+    private Interruption interruptTransfer() {
+        polls.set(0);
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
-        AtomicReference<String> out = new AtomicReference<>("");
-        AtomicReference<String> err = new AtomicReference<>("");
+        CompletableFuture<Interruption> interruption = new CompletableFuture<>();
         Thread operator = new Thread(() -> {
+            long pressed = System.nanoTime();
             cli.pressCtrlC();
-            out.set(cli.out());
-            err.set(cli.err());
+            interruption.complete(
+                    new Interruption(Duration.ofNanos(System.nanoTime() - pressed), cli.out(), cli.err()));
         });
         two.answers(ClusterServiceGrpc.getStatusMethod(), question -> {
             if (polls.incrementAndGet() == 2) {
@@ -149,12 +166,7 @@ class TransferLeaderTest extends ThreeNodeTestCase {
         two.answers(ClusterOperationsServiceGrpc.getTransferLeadershipMethod(), question -> handedOverBy("n2"));
 
         cli.run("cluster", "transfer-leader", "-o", "json");
-        operator.join();
-
-        assertThat(out.get())
-                .contains("\"moved\": false", "\"leaderId\": \"n2\"")
-                .endsWith("}\n");
-        assertThat(err.get()).isNotEmpty();
+        return interruption.join();
     }
 
     private static TransferLeadershipResponse handedOverBy(String node) {

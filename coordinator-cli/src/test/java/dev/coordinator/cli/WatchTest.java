@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,7 @@ class WatchTest {
     private final FakeNode one = new FakeNode();
     private final FakeNode two = new FakeNode();
     private final CliRunner cli = new CliRunner().at(one, two);
+    private final Thread commandThread = Thread.currentThread();
 
     @AfterEach
     void stop() {
@@ -219,12 +221,17 @@ class WatchTest {
         assertThat(cancelled.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
-    private static void breakLater(StreamObserver<WatchResponse> stream) {
+    private void breakLater(StreamObserver<WatchResponse> stream) {
         breakLater(stream, Status.UNAVAILABLE.asRuntimeException());
     }
 
-    private static void breakLater(StreamObserver<WatchResponse> stream, Throwable failure) {
-        CompletableFuture.delayedExecutor(1_200, TimeUnit.MILLISECONDS).execute(() -> stream.onError(failure));
+    /** Counts from when the command waits for a message: the node may have the request before the command notes the time. */
+    private void breakLater(StreamObserver<WatchResponse> stream, Throwable failure) {
+        CompletableFuture<Void> unused = CompletableFuture.runAsync(() ->
+                        await().pollDelay(Duration.ZERO).until(() -> commandThread.getState() == Thread.State.WAITING))
+                .whenCompleteAsync(
+                        (waits, late) -> stream.onError(failure),
+                        CompletableFuture.delayedExecutor(1_200, TimeUnit.MILLISECONDS));
     }
 
     private static void whenCancelled(StreamObserver<WatchResponse> stream, Runnable action) {

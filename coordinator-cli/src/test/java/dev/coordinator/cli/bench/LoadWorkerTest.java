@@ -41,8 +41,9 @@ class LoadWorkerTest {
                 listener -> new CheckInClient() {
                     @Override
                     public void send(SimulatedInstance simulatedInstance) {
-                        sent.add(simulatedInstance);
+                        // In this order: what a test submits when it sees the check-in runs after the nodes.
                         loop.execute(() -> nodes.handle(listener, simulatedInstance));
+                        sent.add(simulatedInstance);
                     }
 
                     @Override

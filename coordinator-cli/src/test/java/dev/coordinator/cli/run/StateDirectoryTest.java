@@ -2,6 +2,7 @@ package dev.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Incarnation;
 import java.io.IOException;
@@ -180,7 +181,11 @@ class StateDirectoryTest {
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
             try {
-                ProcessGroupRecord.of(program.pid()).write(directory.programLock(), "word");
+                ProcessGroupRecord record = ProcessGroupRecord.of(program.pid());
+                record.write(directory.programLock(), "word");
+                // The group exists only when setsid has run.
+                await().pollDelay(Duration.ZERO)
+                        .until(() -> !record.liveProcesses().isEmpty());
 
                 assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false))
                         .isInstanceOf(RunRejectedException.class)

@@ -48,11 +48,12 @@ class SupervisorTest {
 
     @Test
     void underAShorterLeaseTheProgramIsRestartedWithAShorterStopTimeout() throws Exception {
-        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(1), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), UptimeClock.system());
 
         CompletableFuture<Integer> run =
-                supervise(supervisor, () -> hasStarted() ? renewedEvery300Millis(1_200) : Duration.ofSeconds(5));
-        await().until(() -> Files.readAllLines(started()).size() >= 2);
+                supervise(supervisor, () -> hasStarted() ? renewedEvery300Millis(20_000) : Duration.ofMinutes(1));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> Files.readAllLines(started()).size() >= 2);
         supervisor.onSignal("TERM");
 
         assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
@@ -84,7 +85,7 @@ class SupervisorTest {
     void aFailedStartIsRetriedWhileTheLeaseLasts() throws Exception {
         Files.delete(lock());
         Files.createDirectory(lock());
-        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(1), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), UptimeClock.system());
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ofMinutes(1));
         await().until(() -> term.size() > 1); // Two messages: it is primary, and the program can't be started.

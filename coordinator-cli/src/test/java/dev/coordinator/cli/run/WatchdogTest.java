@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,9 +126,17 @@ class WatchdogTest {
         process.finish();
 
         long left = Long.parseLong(Files.readString(child).strip());
-        Path stat = Path.of("/proc/" + left + "/stat");
-        assertThat(!Files.exists(stat) || Files.readString(stat).contains(") Z "))
-                .isTrue();
+        assertThat(isAlive(left)).isFalse();
+    }
+
+    /** Reads only once, because a zombie may be reaped at any moment. */
+    private static boolean isAlive(long process) {
+        try {
+            String stat = Files.readString(Path.of("/proc/" + process + "/stat"));
+            return !stat.contains(") Z ") && !stat.contains(") X ");
+        } catch (IOException reaped) {
+            return false;
+        }
     }
 
     @Test
