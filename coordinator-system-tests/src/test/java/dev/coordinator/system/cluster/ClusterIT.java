@@ -129,28 +129,12 @@ final class ClusterIT {
     @Test
     void leaderThatIsStoppedNormallyTransfersLeadershipAndExitsWithSuccess() throws Exception {
         checkInEverywhere();
-
-        String logged = stopLeader();
-        if (logged.contains("event=leadership-not-transferred")) { // It waits only 3 s for a successor that is paused.
-            nodes.startMissing();
-            logged = stopLeader();
-        }
-
-        assertThat(logged).contains("event=leadership-transferred");
-    }
-
-    /** Stops the leader normally, which must cost no primary, and returns what it logged meanwhile. */
-    private String stopLeader() throws Exception {
         nodes.awaitCaughtUp();
         int leader = nodes.awaitLeader();
-        int known = nodes.process(leader).output().length();
-
-        assertThat(nodes.process(leader).stop()).isEqualTo(143);
-
-        String logged = nodes.process(leader).output().substring(known);
-        assertThat(logged).contains("event=stopped");
+        int status = nodes.process(leader).stop();
+        assertThat(status).isEqualTo(143);
+        assertThat(nodes.process(leader).output()).contains("event=leadership-transferred", "event=stopped");
         assertThat(primaries((leader + 1) % 3)).hasSize(POOLS);
-        return logged;
     }
 
     @Test
