@@ -23,6 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,12 +49,13 @@ final class DnsAnswersTest {
             .operate("stopping", new Operation.Switchover(Optional.empty()));
 
     private final List<Enum<?>> results = new CopyOnWriteArrayList<>();
+    private final AtomicLong nanos = new AtomicLong();
     private final DnsServer server = new DnsServer(
             new DnsZone("c.test", () -> List.of("10.0.0.1", "n2.example")),
             Optional.empty(),
             state,
             results::add,
-            () -> 0);
+            nanos::get);
 
     @AfterEach
     void close() {
@@ -190,6 +193,16 @@ final class DnsAnswersTest {
 
         state.failWith(Optional.empty());
         await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.ANSWERED));
+    }
+
+    @Test
+    void queryFailsAfterTwoSecondsWithoutALeader() {
+        state.failWith(Optional.of(CommandFailure.NO_LEADER));
+        assertThat(send(Dig.query("billing.primary.c.test", "A"))).isEmpty();
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+
+        await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.FAILED));
     }
 
     @Test
