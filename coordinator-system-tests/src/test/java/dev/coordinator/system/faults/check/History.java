@@ -25,7 +25,7 @@ public final class History {
      */
     record Belief(String pool, String instance, long epoch, long from, long until) {
 
-        Belief with(Belief other) {
+        private Belief with(Belief other) {
             return new Belief(pool, instance, epoch, Math.min(from, other.from), Math.max(until, other.until));
         }
     }

@@ -65,21 +65,23 @@ public final class LeaseChecks {
         return violations;
     }
 
-    /** A library believes only after a response with that epoch, and no longer than its responses allow. */
+    /** A library believes only for as long as the responses with that epoch allow, which it has received by then. */
     static List<String> unfoundedBeliefs(History history) {
-        Map<List<Object>, Belief> allowed = new HashMap<>();
-        for (ClientCheckIn answer : history.answersToClients()) {
-            long until = answer.sent() + answer.valid().toNanos() + ROUNDING_NANOS;
-            allowed.merge(
-                    List.of(answer.pool(), answer.instance(), answer.epoch()),
-                    new Belief(answer.pool(), answer.instance(), answer.epoch(), answer.received(), until),
-                    Belief::with);
-        }
+        Map<List<Object>, HighWaterMark> ends = new HashMap<>();
+        history.answersToClients().stream()
+                .collect(groupingBy(answer -> List.<Object>of(answer.pool(), answer.instance(), answer.epoch())))
+                .forEach((grant, answers) -> ends.put(
+                        grant,
+                        new HighWaterMark(
+                                answers,
+                                ClientCheckIn::received,
+                                answer -> answer.sent() + answer.valid().toNanos() + ROUNDING_NANOS)));
         List<String> violations = new ArrayList<>();
         for (Held held : history.all(Held.class)) {
-            Belief limits = allowed.get(List.of(held.pool(), held.instance(), held.epoch()));
-            if (limits == null || held.at() < limits.from() || held.at() > limits.until()) {
-                violations.add(held + ", but the responses allow " + (limits == null ? "nothing" : limits));
+            HighWaterMark end = ends.get(List.of(held.pool(), held.instance(), held.epoch()));
+            long until = end == null ? 0 : end.before(held.at());
+            if (held.at() > until) {
+                violations.add(held + (until == 0 ? " before any response" : ", but its lease ended at " + until));
             }
         }
         return violations;

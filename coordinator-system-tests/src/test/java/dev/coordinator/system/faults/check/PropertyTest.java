@@ -116,6 +116,7 @@ final class PropertyTest {
         fails(property, grant, held(101, "b", 1));
         holds(property, grant, ofClient(500, 510, 2, 1), held(1_400, "a", 1));
         fails(property, grant, ofClient(500, 510, 0, 0), held(1_400, "a", 1));
+        fails(property, grant, held(1_400, "a", 1), ofClient(1_300, 1_410, 2, 1));
     }
 
     @Test
