@@ -15,7 +15,10 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"runtime"
+	"sort"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,11 +35,11 @@ type scriptedNode struct {
 	leaseMs, role string
 
 	mutex    sync.Mutex
-	requests []*http.Request
+	requests map[int]*http.Request // by seq, because a request that was cut off may arrive after the next one
 }
 
 func startNode(t *testing.T, leaseMs, role string, secure *tls.Config) *scriptedNode {
-	n := &scriptedNode{leaseMs: leaseMs, role: role}
+	n := &scriptedNode{leaseMs: leaseMs, role: role, requests: map[int]*http.Request{}}
 	n.Server = httptest.NewUnstartedServer(n)
 	if n.TLS = secure; secure == nil {
 		n.Start()
@@ -55,8 +58,9 @@ func (n *scriptedNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := json.NewDecoder(r.Body).Decode(&body); err != nil {
 		panic(err)
 	}
+	seq, _ := strconv.Atoi(body.Seq)
 	n.mutex.Lock()
-	n.requests = append(n.requests, r)
+	n.requests[seq] = r
 	n.mutex.Unlock()
 	if body.HoldingEpoch != "" && !body.Release {
 		<-r.Context().Done()
@@ -66,6 +70,26 @@ func (n *scriptedNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		"role": n.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "seq": body.Seq,
 		"leaseValidMs": n.leaseMs, "nextCheckInMs": "50",
 	})
+}
+
+// received returns the requests in the order in which they were sent.
+func (n *scriptedNode) received() (requests []*http.Request) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	var seqs []int
+	for seq := range n.requests {
+		seqs = append(seqs, seq)
+	}
+	sort.Ints(seqs)
+	for _, seq := range seqs {
+		requests = append(requests, n.requests[seq])
+	}
+	return requests
+}
+
+func (n *scriptedNode) last() *http.Request {
+	requests := n.received()
+	return requests[len(requests)-1]
 }
 
 func (n *scriptedNode) member() Member {
@@ -88,7 +112,7 @@ func TestContextIsDoneInTimeWhileTheNodeIsSilent(t *testing.T) {
 	if err != nil {
 		t.Error(err)
 	}
-	last := node.requests[len(node.requests)-1]
+	last := node.last()
 	if last.URL.EscapedPath() != "/v1/pools/billing/instances/a%2Fb:leave" {
 		t.Error(last.URL)
 	}
@@ -164,8 +188,8 @@ func TestInvalidTokenIsNotLogged(t *testing.T) {
 func TestWorkThatFailsLeavesThePool(t *testing.T) {
 	node, gone := startNode(t, "100000", "ROLE_PRIMARY", nil), errors.New("the database is gone")
 	err := node.member().Run(context.Background(), func(context.Context, uint64) error { return gone })
-	if err != gone || !strings.HasSuffix(node.requests[len(node.requests)-1].URL.Path, ":leave") {
-		t.Error(err, node.requests)
+	if err != gone || !strings.HasSuffix(node.last().URL.Path, ":leave") {
+		t.Error(err, node.received())
 	}
 }
 
@@ -193,8 +217,8 @@ func TestWorkThatEndsItsGoroutineLeavesThePool(t *testing.T) {
 		runtime.Goexit()
 		return nil
 	})
-	if err == nil || !strings.HasSuffix(node.requests[len(node.requests)-1].URL.Path, ":leave") {
-		t.Error(err, node.requests)
+	if err == nil || !strings.HasSuffix(node.last().URL.Path, ":leave") {
+		t.Error(err, node.received())
 	}
 }
 
@@ -237,8 +261,13 @@ func TestRunsDifferInTheirPauses(t *testing.T) {
 func TestSupersededRunEnds(t *testing.T) {
 	node := startNode(t, "0", "ROLE_SUPERSEDED", nil)
 	err := node.member().Run(context.Background(), nil)
-	if err != ErrSuperseded || len(node.requests) != 2 { // the check-in and the leave
-		t.Error(err, node.requests)
+	verbs := ""
+	for _, each := range node.received() {
+		verbs += each.URL.Path[strings.LastIndex(each.URL.Path, ":"):]
+	}
+	// A leave is repeated if its response takes two seconds.
+	if err != ErrSuperseded || !regexp.MustCompile("^:checkIn(:leave){1,3}$").MatchString(verbs) {
+		t.Error(err, verbs)
 	}
 }
 
@@ -273,7 +302,7 @@ func TestTLSWithAClientCertificateAndATokenThatIsReplaced(t *testing.T) {
 		cancel()
 		return nil
 	})
-	first, last := node.requests[0], node.requests[len(node.requests)-1]
+	first, last := node.received()[0], node.last()
 	tokens := first.Header.Get("Authorization") + ", " + last.Header.Get("Authorization")
 	if err != nil || tokens != "Bearer first, Bearer second" {
 		t.Error(err, tokens)

@@ -22,6 +22,7 @@ from urllib.parse import urlsplit
 
 RECIPES = Path(__file__).resolve().parent
 PATIENCE = 60  # seconds
+PORTS = os.environ.get("TEST_PORTS", "").split()  # reserved, so that no other socket takes one before its server
 T = TypeVar("T")
 
 
@@ -48,6 +49,8 @@ def epoch_of(pool: str) -> int:
 
 
 def free_address() -> str:
+    if PORTS:
+        return f"127.0.0.1:{PORTS.pop()}"
     with socket.create_server(("127.0.0.1", 0)) as server:
         return f"127.0.0.1:{server.getsockname()[1]}"
 
@@ -64,10 +67,13 @@ class ServersTest(unittest.TestCase):
         server = self.start("gunicorn", "--workers", "2", "--bind", address, "flask_app:app")
         first = self.until(lambda: epoch_of("reminders"))
         self.until(lambda: (json.loads(call("GET", f"http://{address}/status")[2])["primary"] or {}).get("epoch"))
+        self.until(lambda: f"sending reminders in epoch {first}\n" in self.log.read_text())
+        self.until(lambda: self.log.read_text().count("checking in at") >= 2)
 
         server.send_signal(signal.SIGHUP)  # replaces the workers
         self.until(lambda: epoch_of("reminders") > first)
         self.until(lambda: self.log.read_text().count("Worker exiting") >= 2)
+        self.until(lambda: self.log.read_text().count("checking in at") >= 4)  # a worker that is just forked loses signals
         self.until(lambda: f"sending reminders in epoch {epoch_of('reminders')}\n" in self.log.read_text())
 
         server.terminate()
@@ -82,7 +88,7 @@ class ServersTest(unittest.TestCase):
 
         server.send_signal(signal.SIGHUP)
         self.assert_hands_over("reminders", first, "sending reminders")
-        self.assertEqual(primary_of("reminders")["instanceId"], "web-1")
+        self.assertEqual(self.until(lambda: primary_of("reminders"))["instanceId"], "web-1")
 
     def test_fastapi(self) -> None:
         first, second = free_address(), free_address()

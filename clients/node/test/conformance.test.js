@@ -152,7 +152,9 @@ test('spread', () => {
 });
 
 for (const { name, steps, leaseTtl, progressDeadline = Infinity } of table.cases) {
-  test(name, () => {
+  test(name, (t) => {
+    let seed = 20_000_003;
+    t.mock.method(Math, 'random', () => (seed = seed * 48_271 % 2_147_483_647) / 2_147_483_647);
     const run = new Run(progressDeadline * 1000, leaseTtl);
     steps.forEach((step, number) => {
       try {

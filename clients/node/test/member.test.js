@@ -104,7 +104,8 @@ test('without an uptime, the wall clock counts suspensions', () => {
 test('a superseded run ends', async (t) => {
   const { requests, nodes } = await start(t, { role: 'ROLE_SUPERSEDED' });
   await assert.rejects(new Member('billing', 'a', { nodes, logger }).run(async () => {}), SupersededError);
-  assert.equal(requests.length, 2); // the check-in and the leave
+  // A leave is repeated if its response takes two seconds.
+  assert.match(requests.map(({ path }) => path.split(':').pop()).join(' '), /^checkIn( leave){1,3}$/);
 });
 
 test('the signal is aborted before the log is written, which may block', async (t) => {

@@ -195,9 +195,15 @@ class ClusterTest(LoggedTest):
         until(lambda: first.status.role == "STANDBY")
 
     def test_work_that_hangs_keeps_the_lease_until_it_has_ended(self) -> None:
-        freed = threading.Event()
-        first = self.start(self.member("a", progress_deadline=1), lambda _: freed.wait(4 * PATIENCE))
+        began, freed = threading.Event(), threading.Event()
+
+        def hang(_: Lease) -> None:
+            began.set()
+            freed.wait(4 * PATIENCE)
+
+        first = self.start(self.member("a", progress_deadline=1), hang)
         self.addCleanup(freed.set)
+        until(began.is_set)  # a grant whose work is a second late is given up
         self.await_log("/a: DRAINING (REPORTED_UNELECTABLE)")
         second = self.start(self.member("b"))
         until(lambda: second.status.reason == "ANOTHER_HOLDS")

@@ -1,5 +1,6 @@
 """The cases of clients/conformance, which every client of Coordinator must pass."""
 import json
+import random
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -154,6 +155,8 @@ class Run:
 
 def _test(case):
     def test(self):
+        self.addCleanup(random.seed)
+        random.seed(case["name"])
         run = Run(case.get("progressDeadline", float("inf")), case.get("leaseTtl"))
         for number, step in enumerate(case["steps"], 1):
             try:

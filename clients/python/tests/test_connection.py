@@ -30,6 +30,7 @@ class Handler(BaseHTTPRequestHandler):
         """Keeps the output of the tests clean."""
 
 
+@mock.patch("coordinator._http.MAX_CONNECT", 30)  # includes the handshake with a thread that may be late
 class ConnectionTest(unittest.TestCase):
     def test_connection_is_kept_until_the_other_side_closes_it(self) -> None:
         url, transport = f"http://127.0.0.1:{self.serve(None)}", self.transport()

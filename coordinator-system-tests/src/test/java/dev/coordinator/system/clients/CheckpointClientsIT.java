@@ -62,14 +62,16 @@ final class CheckpointClientsIT {
         try (TestNode node = ClusterSpec.embedded("checkpoint-clients").startOne(folder);
                 Coordinator coordinator = Coordinator.connect(node.api())) {
             Membership first = coordinator.join(MEMBER);
+            CountDownLatch working = new CountDownLatch(1);
             first.whilePrimary(epoch -> {
                 try {
+                    working.countDown();
                     new CountDownLatch(1).await();
                 } finally {
                     first.writeCheckpoints(epoch, Map.of("count", "1")); // while it is replaced
                 }
             });
-            await().atMost(PATIENCE).until(first::isPrimary);
+            await().atMost(PATIENCE).until(() -> working.getCount() == 0);
             assertStatesLeaseAndSpreads(node);
 
             int count = 1;

@@ -1,6 +1,7 @@
 package dev.coordinator.system.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
@@ -8,6 +9,7 @@ import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -66,7 +68,11 @@ final class OpenApiIT {
         run(tool("tsc").toString(), "--project", folder.toString());
 
         try (TestNode node = ClusterSpec.embedded("dev-node").startOne(folder)) {
-            run("node", folder.resolve("out").resolve("check-in.js").toString(), node.url());
+            String program = folder.resolve("out").resolve("check-in.js").toString();
+            // The program doesn't repeat a check-in that a stalled node refuses.
+            await().atMost(Duration.ofMinutes(2))
+                    .pollDelay(Duration.ZERO)
+                    .untilAsserted(() -> run("node", program, node.url()));
 
             assertThat(node.rest()
                             .read("/v1/pools/generated/instances/a")

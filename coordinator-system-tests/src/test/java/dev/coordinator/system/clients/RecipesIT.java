@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -191,9 +192,9 @@ final class RecipesIT {
         String configuration = Files.readString(Path.of("..", "deploy", "balancers", "haproxy.cfg"))
                 .replace("/pools/demo/", "/pools/gateway/")
                 .replace("127.0.0.1:8080", "127.0.0.1:" + ports.get(2))
-                .replace("7402", node.url().substring(node.url().lastIndexOf(':') + 1))
-                .replace("9001", ports.get(0).toString())
-                .replace("9002", ports.get(1).toString());
+                .replace("port 7402", "port " + node.url().substring(node.url().lastIndexOf(':') + 1))
+                .replace(":9001", ":" + ports.get(0))
+                .replace(":9002", ":" + ports.get(1));
         start(
                 haproxy.toString(),
                 "-db",
@@ -211,13 +212,13 @@ final class RecipesIT {
     @Test
     void gunicornHandsOverWhenItReloadsAndLeavesWhenItStops() throws Exception {
         InstalledTools.require("gunicorn");
-        assertPasses("recipes", "python3", "test_servers.py", "-k", "test_gunicorn");
+        assertPasses("recipes", "env", twoPorts(), "python3", "test_servers.py", "-k", "test_gunicorn");
     }
 
     @Test
     void fastApiRedirectsToThePrimary() throws Exception {
         InstalledTools.require("uvicorn");
-        assertPasses("recipes", "python3", "test_servers.py", "-k", "test_fastapi");
+        assertPasses("recipes", "env", twoPorts(), "python3", "test_servers.py", "-k", "test_fastapi");
     }
 
     @Test
@@ -231,7 +232,8 @@ final class RecipesIT {
     void goServerForwardsToThePrimary() throws Exception {
         InstalledTools.require("go");
         InstalledTools.require("python3");
-        assertPasses("recipes", "env", GO_CACHE, "GOPROXY=off", "python3", "test_servers.py", "-k", "test_go");
+        assertPasses(
+                "recipes", "env", GO_CACHE, "GOPROXY=off", twoPorts(), "python3", "test_servers.py", "-k", "test_go");
     }
 
     @Test
@@ -250,6 +252,10 @@ final class RecipesIT {
         assertPasses("node", "node", "test/abilities.test.js");
     }
 
+    private static String twoPorts() {
+        return "TEST_PORTS=" + FreePorts.draw() + " " + FreePorts.draw();
+    }
+
     /** Runs tests that are written in another language, in their folder. They end their own processes. */
     private void assertPasses(String clientFolder, String... command) throws IOException, InterruptedException {
         InstalledTools.require(command[0]);
@@ -260,19 +266,21 @@ final class RecipesIT {
 
     /** Connects again until a gateway accepts the connection and sends something. */
     private static Client connect(int port) {
+        return await().atMost(PATIENCE).until(() -> tryToConnect(port), client -> client.epoch.isDone());
+    }
+
+    /** HAProxy also closes a new connection if the node is late for two of its checks. */
+    private static Client tryToConnect(int port) throws InterruptedException, ExecutionException {
         Client client = new Client();
-        await().atMost(PATIENCE).until(() -> {
-            try {
-                HttpClient.newHttpClient()
-                        .newWebSocketBuilder()
-                        .buildAsync(URI.create("ws://127.0.0.1:" + port + "/"), client)
-                        .join();
-                return true;
-            } catch (CompletionException e) {
-                return false;
-            }
-        });
-        client.epoch.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        try {
+            HttpClient.newHttpClient()
+                    .newWebSocketBuilder()
+                    .buildAsync(URI.create("ws://127.0.0.1:" + port + "/"), client)
+                    .join();
+        } catch (CompletionException refused) {
+            return client;
+        }
+        CompletableFuture.anyOf(client.epoch, client.closed).get();
         return client;
     }
 
@@ -307,7 +315,7 @@ final class RecipesIT {
     private void freezeOutsideOfATransaction(Process process) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 20; attempt++) {
             signal(process, "STOP");
-            if (run("PRAGMA busy_timeout = 200", "BEGIN IMMEDIATE", "ROLLBACK").exitValue() == 0) {
+            if (run("PRAGMA busy_timeout = 200", "BEGIN EXCLUSIVE", "ROLLBACK").exitValue() == 0) {
                 return;
             }
             signal(process, "CONT");
