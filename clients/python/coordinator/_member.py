@@ -188,9 +188,10 @@ class Member:
                 self._log.info("%s: checking in at %s", self._name, ", ".join(self._nodes))
             self._machine.set_unelectable(self._clock(), self._unelectable)
             self._start_thread("", self._run)
+            # A daemon thread never reaches the end of its `with` block. Under the lock, this precedes the first check-in.
+            atexit.register(self._leave, _CLEAN_UP)
             for listener in self._listeners:
                 self._start_thread("listener-", self._notify, listener)
-        atexit.register(self._leave, _CLEAN_UP)  # a daemon thread never reaches the end of its `with` block
         return self
 
     def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
