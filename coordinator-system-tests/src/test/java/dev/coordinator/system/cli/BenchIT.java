@@ -106,8 +106,11 @@ class BenchIT {
 
     @Test
     void theFailoverBenchmarkEndsWithTheCluster() throws Exception {
-        Process bench = cluster.start("bench.log", "--timeout", "5s", "bench", "failover", "--moves", "1000");
+        Process bench = cluster.start("bench.log", "--timeout", "10s", "bench", "failover", "--moves", "1000");
         await().atMost(ClusterFixture.PATIENCE)
+                .failFast(() -> assertThat(bench.isAlive())
+                        .as(Files.readString(cluster.file("bench.log")))
+                        .isTrue())
                 .until(() ->
                         FIRST_MOVE.matcher(cli.runOk("pools", "-o", "json")).find());
 

@@ -177,13 +177,13 @@ final class BalancersIT {
     private int balancer(String example, String... command) throws IOException {
         int port = FreePorts.draw();
         String text = Files.readString(EXAMPLES.resolve(example))
+                .replace("7402", Integer.toString(node.addresses().httpPort())) // First: other ports may contain it.
                 .replace("127.0.0.1:8080", "127.0.0.1:" + port)
-                .replace("7402", Integer.toString(node.addresses().httpPort()))
                 .replace("resolver 127.0.0.53", "resolver 127.0.0.1:" + names.port())
                 .replace("parse-resolv-conf", "nameserver test 127.0.0.1:" + names.port())
                 .replace("server a 127.0.0.1:", "server a a.test:")
-                .replace("9001", Integer.toString(portOf("a")))
-                .replace("9002", Integer.toString(portOf("b")));
+                .replace("a.test:9001", "a.test:" + portOf("a"))
+                .replace(":9002", ":" + portOf("b"));
         List<String> whole = new ArrayList<>(List.of(command));
         whole.set(0, InstalledTools.require(command[0]).toString());
         whole.add(Files.writeString(folder.resolve(example), text).toString());
