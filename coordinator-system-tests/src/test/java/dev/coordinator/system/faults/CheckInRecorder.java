@@ -29,6 +29,9 @@ final class CheckInRecorder implements ClientInterceptor {
 
     private final PrintStream out;
 
+    /** Of all streams: a late response on the previous one can supply the handle of a renewal on the next. */
+    private final Map<Long, String> poolOfHandle = new ConcurrentHashMap<>();
+
     private record Sent(long at, String pool) {}
 
     private CheckInRecorder(PrintStream out) {
@@ -37,10 +40,11 @@ final class CheckInRecorder implements ClientInterceptor {
 
     /** Applies to all channels of this process. Call it before the first one is built. */
     static void install(PrintStream out) {
+        CheckInRecorder recorder = new CheckInRecorder(out);
         InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
             @Override
             public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-                builder.intercept(new CheckInRecorder(out));
+                builder.intercept(recorder);
             }
         }));
     }
@@ -53,7 +57,6 @@ final class CheckInRecorder implements ClientInterceptor {
     private final class RecordedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
         private final Map<Long, Sent> pending = new ConcurrentHashMap<>();
-        private final Map<Long, String> poolOfHandle = new ConcurrentHashMap<>();
 
         RecordedCall(ClientCall<Q, R> call) {
             super(call);
