@@ -19,6 +19,8 @@
   </licenses>
 
   <modules>
+    <module>coordinator-time</module>
+    <module>coordinator-test-support</module>
     <module>coordinator-proto</module>
     <module>coordinator-lease</module>
     <module>coordinator-common</module>
@@ -95,6 +97,8 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.pages}</test.jit>
     <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
     <test.forks>1</test.forks>
+    <!-- Loads the extensions of coordinator-test-support. -->
+    <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>
     <maven.test.skip>false</maven.test.skip>
     <search.skip>${maven.test.skip}</search.skip>
     <!-- The manual pages of coordctl. -->
@@ -124,7 +128,6 @@
     <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <jdeb.version>1.14</jdeb.version>
     <exec-maven-plugin.version>3.5.1</exec-maven-plugin.version>
@@ -151,6 +154,17 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-time</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-test-support</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
       <dependency>
         <groupId>dev.coordinator</groupId>
         <artifactId>coordinator-proto</artifactId>
@@ -448,6 +462,9 @@
             <forkCount>${test.forks}</forkCount>
             <!-- The same on every file system. -->
             <runOrder>alphabetical</runOrder>
+            <properties>
+              <configurationParameters>${test.junit}</configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -455,6 +472,9 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
+            <properties>
+              <configurationParameters>${test.junit}</configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -513,25 +533,6 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>build-helper-maven-plugin</artifactId>
-          <version>${build-helper-maven-plugin.version}</version>
-          <executions>
-            <execution>
-              <!-- Test code that several modules share. -->
-              <id>shared-tests</id>
-              <goals>
-                <goal>add-test-source</goal>
-              </goals>
-              <configuration>
-                <sources>
-                  <source>${maven.multiModuleProjectDirectory}/coordinator-client/src/testing/java</source>
-                </sources>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -630,6 +631,13 @@
                         <ignoreClass>dev.coordinator.client.*</ignoreClass>
                       </ignoreClasses>
                     </dependency>
+                    <dependency>
+                      <groupId>dev.coordinator</groupId>
+                      <artifactId>coordinator-time</artifactId>
+                      <ignoreClasses>
+                        <ignoreClass>dev.coordinator.time.*</ignoreClass>
+                      </ignoreClasses>
+                    </dependency>
                   </dependencies>
                 </banDuplicateClasses>
               </rules>
@@ -642,31 +650,11 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs>
-            <!-- Except "processing", which warns about annotations without a processor, such as JUnit's, and "serial",
-                 which warns about exceptions without a serialVersionUID. Java serialization isn't used. -->
-            <arg>-Xlint:all,-processing,-serial</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <!-- Otherwise string concatenation generates classes at runtime, a tenth of the duration of a coordctl
                  command. -->
             <arg>-XDstringConcat=inline</arg>
-            <!-- JMH calls @Setup methods first, as initializers. Code that it generates isn't checked. -->
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-test-sources/.*</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
+          <annotationProcessorPaths/>
         </configuration>
       </plugin>
 

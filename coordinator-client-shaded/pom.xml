@@ -155,6 +155,12 @@
                   </includes>
                 </filter>
                 <filter>
+                  <artifact>dev.coordinator:coordinator-time</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
                   <artifact>io.grpc:*</artifact>
                   <includes>
                     <include>**</include>

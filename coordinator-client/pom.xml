@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-time</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-proto</artifactId>
     </dependency>
     <dependency>
@@ -42,6 +46,12 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-test-support</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -66,10 +76,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-time</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -33,6 +37,12 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-test-support</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

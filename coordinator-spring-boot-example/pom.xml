@@ -74,6 +74,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-test-support</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -115,10 +121,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <!-- mvn spring-boot:run -->
       <plugin>
         <groupId>org.springframework.boot</groupId>

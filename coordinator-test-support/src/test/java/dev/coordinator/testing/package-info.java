@@ -1,4 +1,4 @@
-/** Test code of several modules, which each of them compiles with its own tests. */
+/** Test code that several modules share. */
 @NullMarked
 package dev.coordinator.testing;
 

@@ -1,0 +1,96 @@
+package dev.coordinator.testing;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+
+/**
+ * Extension for all tests: sets how long a test waits for another thread, and prints all threads if it waits in vain.
+ * JUnit finds it by its service file.
+ */
+public final class Timeouts implements InvocationInterceptor {
+
+    /** Longest wait for something that must happen. Only a failing test waits this long, so it can be generous. */
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final int MAX_CAUSES = 20;
+
+    public Timeouts() {
+        Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultPollDelay(Duration.ZERO);
+        Awaitility.setDefaultPollInterval((count, previous) -> Duration.ofMillis(Math.min(100, 2L * count)));
+    }
+
+    @Override
+    public void interceptBeforeAllMethod(
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        explainTimeout(invocation, context);
+    }
+
+    @Override
+    public void interceptBeforeEachMethod(
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        explainTimeout(invocation, context);
+    }
+
+    @Override
+    public void interceptTestMethod(
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        explainTimeout(invocation, context);
+    }
+
+    @Override
+    public void interceptTestTemplateMethod(
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        explainTimeout(invocation, context);
+    }
+
+    /** Returns the stacks of all threads of this process, in full. */
+    public static String threadDump() {
+        StringBuilder dump = new StringBuilder();
+        for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
+            dump.append('"').append(thread.getThreadName()).append("\" ").append(thread.getThreadState());
+            if (thread.getLockOwnerName() != null) {
+                dump.append(", waits for a lock of \"")
+                        .append(thread.getLockOwnerName())
+                        .append('"');
+            }
+            dump.append('\n');
+            for (StackTraceElement frame : thread.getStackTrace()) {
+                dump.append("    at ").append(frame).append('\n');
+            }
+        }
+        return dump.toString();
+    }
+
+    private static void explainTimeout(Invocation<Void> invocation, ExtensionContext context) throws Throwable {
+        try {
+            invocation.proceed();
+        } catch (Throwable failure) {
+            if (isTimeout(failure)) {
+                System.err.println(context.getRequiredTestClass().getSimpleName() + " " + context.getDisplayName()
+                        + " timed out: " + failure.getMessage() + "\nThreads:\n" + threadDump());
+            }
+            throw failure;
+        }
+    }
+
+    private static boolean isTimeout(@Nullable Throwable failure) {
+        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof ConditionTimeoutException || cause instanceof TimeoutException);
+    }
+}
