@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.time.Time;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -56,6 +57,7 @@ public final class ProcessEnvironment {
                 System.getenv(),
                 Path.of("/"),
                 home(),
+                Time.system(),
                 ZoneId::systemDefault,
                 version(),
                 ProcessEnvironment::userAtHost,

@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.time.Time;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -33,6 +34,7 @@ public final class CliRunner {
     private Path root = Path.of("/nonexistent");
     private Path home = root;
     private volatile Runnable interrupt = () -> {};
+    private Time time = Time.system();
     private byte[] input = {};
     private Optional<String> typed = Optional.empty();
 
@@ -60,6 +62,11 @@ public final class CliRunner {
 
     public CliRunner withRoot(Path directory) {
         root = directory;
+        return this;
+    }
+
+    public CliRunner withTime(Time time) {
+        this.time = time;
         return this;
     }
 
@@ -122,6 +129,7 @@ public final class CliRunner {
                 environment,
                 root,
                 home,
+                time,
                 () -> ZoneOffset.UTC,
                 "1.2.3",
                 () -> "alice@laptop",

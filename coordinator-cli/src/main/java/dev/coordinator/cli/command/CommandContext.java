@@ -1,6 +1,5 @@
 package dev.coordinator.cli.command;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.MessageOrBuilder;
 import dev.coordinator.cli.command.Environment.InterruptSource;
 import dev.coordinator.cli.command.ResolvedOptions.OutputFormat;
@@ -16,6 +15,7 @@ import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.time.Time;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -187,6 +186,10 @@ public final class CommandContext {
         return kind.isEmpty() || kind.equals("dumb");
     }
 
+    public Time time() {
+        return environment.time();
+    }
+
     public ZoneId zone() {
         return environment.zone().get();
     }
@@ -234,7 +237,7 @@ public final class CommandContext {
         interrupts().onInterrupt(() -> {
             action.run();
             // If the output is blocked, the process exits without the rest of it.
-            boolean unused = Uninterruptibles.awaitUninterruptibly(finished, atMost.toNanos(), TimeUnit.NANOSECONDS);
+            boolean unused = time().awaitUninterruptibly(atMost, finished::await);
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.command;
 
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.time.Time;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -33,6 +34,7 @@ public record Environment(
         Map<String, String> variables,
         Path root,
         Path home,
+        Time time,
         Supplier<ZoneId> zone,
         String version,
         Supplier<String> userAtHost,
