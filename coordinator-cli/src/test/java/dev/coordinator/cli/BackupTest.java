@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
@@ -120,6 +122,7 @@ class BackupTest {
     }
 
     @Test
+    @FullTier("starts mkfifo and cat")
     void aPipeReceivesTheBackupAndStaysAPipe() throws Exception {
         sends(HEADER);
         Path pipe = folder.resolve("pipe");
@@ -131,7 +134,8 @@ class BackupTest {
         try {
             assertThat(cli.run("backup", "save", "--force", pipe.toString()).status())
                     .isZero();
-            assertThat(reader.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(reader.waitFor(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         } finally {
             reader.destroyForcibly();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.common.text.PemBlock;
 import dev.coordinator.common.text.PemFile;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -63,10 +64,10 @@ class CertsTest {
         assertThat(node.getSubjectAlternativeNames())
                 .extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("n1.example", "10.0.0.1", "0:0:0:0:0:0:0:1", ROLE);
-        assertThat(Duration.between(Instant.now(), node.getNotAfter().toInstant()))
-                .isBetween(Duration.ofDays(364), Duration.ofDays(365));
-        assertThat(Duration.between(Instant.now(), authority.getNotAfter().toInstant()))
-                .isBetween(Duration.ofDays(3649), Duration.ofDays(3650));
+        assertThat(Duration.between(ManualTime.START, node.getNotAfter().toInstant()))
+                .isEqualTo(Duration.ofDays(365));
+        assertThat(Duration.between(ManualTime.START, authority.getNotAfter().toInstant()))
+                .isEqualTo(Duration.ofDays(3650));
     }
 
     @Test
@@ -129,8 +130,8 @@ class CertsTest {
         assertThat(List.copyOf(after.getSubjectAlternativeNames()))
                 .isEqualTo(List.copyOf(before.getSubjectAlternativeNames()));
         assertThat(read("ops").getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.2");
-        assertThat(Duration.between(Instant.now(), after.getNotAfter().toInstant()))
-                .isLessThan(Duration.ofDays(31));
+        assertThat(Duration.between(ManualTime.START, after.getNotAfter().toInstant()))
+                .isEqualTo(Duration.ofDays(30));
     }
 
     @Test
@@ -158,7 +159,7 @@ class CertsTest {
 
     @Test
     void anExpiredAuthorityIssuesNothing() throws Exception {
-        writeAuthority("EC", Instant.now().minusSeconds(60));
+        writeAuthority("EC", ManualTime.START.minusSeconds(60));
 
         CliRunner.Result result = cli.run("certs", pki().toString(), "--client", "ops");
 
@@ -170,7 +171,7 @@ class CertsTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void theKeyOfTheAuthorityMayBeInPkcs1OrSec1(String algorithm) throws Exception {
-        writeAuthority(algorithm, Instant.now().plusSeconds(3600));
+        writeAuthority(algorithm, ManualTime.START.plusSeconds(3600));
 
         assertThat(cli.run("certs", pki().toString(), "--client", "ops").status())
                 .isZero();

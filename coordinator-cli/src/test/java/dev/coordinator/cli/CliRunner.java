@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,13 +19,14 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Runner of commands in this process, with an environment, a terminal and an operator of its own. */
+/**
+ * Runner of commands in this process, with an environment, a terminal and an operator of its own. By default, commands
+ * skip their pauses, and a request times out only when the test advances {@link #time()}.
+ */
 public final class CliRunner {
 
     /** Exit status and output of a command. */
     public record Result(List<String> command, int status, String out, String err) {}
-
-    private static boolean isWarm;
 
     private final Map<String, String> environment = new HashMap<>();
     private volatile StringWriter out = new StringWriter();
@@ -34,25 +36,15 @@ public final class CliRunner {
     private Path root = Path.of("/nonexistent");
     private Path home = root;
     private volatile Runnable interrupt = () -> {};
-    private Time time = Time.system();
+    private final ManualTime manualTime = new ManualTime();
+    private Time time = new PauseSkippingTime(manualTime);
     private byte[] input = {};
     private Optional<String> typed = Optional.empty();
 
     CliRunner at(FakeNode... nodes) {
-        warmUp();
         return with(
                 "COORDCTL_ENDPOINTS",
                 String.join(",", Stream.of(nodes).map(FakeNode::address).toList()));
-    }
-
-    /** The first request of a process loads many classes, which may take longer than the timeout of a command. */
-    private static synchronized void warmUp() {
-        if (!isWarm) {
-            isWarm = true;
-            try (FakeNode node = new FakeNode()) {
-                new CliRunner().run("pool", "orders", "--endpoints", node.address(), "--timeout", "1m");
-            }
-        }
     }
 
     public CliRunner with(String variable, String value) {
@@ -65,6 +57,17 @@ public final class CliRunner {
         return this;
     }
 
+    /** The clock of the commands, unless {@link #withTime} has replaced it. */
+    public ManualTime time() {
+        return manualTime;
+    }
+
+    /** Lets a pause last until the test advances {@link #time()}, or presses Ctrl-C. */
+    CliRunner withoutSkippingPauses() {
+        return withTime(manualTime);
+    }
+
+    /** Replaces the time. Tests against real nodes pass {@link Time#system()}. */
     public CliRunner withTime(Time time) {
         this.time = time;
         return this;
@@ -139,7 +142,12 @@ public final class CliRunner {
 
     /** The command with this name; the whole of coordctl for the empty name. */
     static CommandLine command(String name) {
-        CommandLine command = new Coordctl(new CliRunner().newEnvironment()).fullCommandLine();
+        return command(new Coordctl(new CliRunner().newEnvironment()).fullCommandLine(), name);
+    }
+
+    /** The command with this name below a root. Building a root takes long, so a test of all commands shares one. */
+    static CommandLine command(CommandLine root, String name) {
+        CommandLine command = root;
         for (String word : words(name)) {
             command = Optional.ofNullable(command.getSubcommands().get(word)).orElseThrow();
         }

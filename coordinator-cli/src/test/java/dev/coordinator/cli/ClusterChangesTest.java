@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.AddNodeResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -79,12 +80,12 @@ class ClusterChangesTest extends ThreeNodeTestCase {
                 1,
                 cli.run(Stream.concat(replace.stream(), Stream.of("--wait-for", "1ms"))
                         .toArray(String[]::new)));
-        CliRunner second = new CliRunner().at(one); // Without the output of the first run.
+        CliRunner second = new CliRunner().at(one).withoutSkippingPauses(); // Without the output of the first run.
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> second.run(replace.toArray(String[]::new)));
         await().until(() -> second.out().contains("n4"));
         second.pressCtrlC();
 
-        golden.check(0, run.get(20, TimeUnit.SECONDS));
+        golden.check(0, run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertThat(two.requests(RemoveNodeRequest.class)).isEmpty();
     }
 
@@ -262,11 +263,12 @@ class ClusterChangesTest extends ThreeNodeTestCase {
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 question -> RemoveNodeResponse.getDefaultInstance());
 
+        cli.withoutSkippingPauses();
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run("cluster", "remove", "n3"));
         await().until(() -> cli.out().contains("n3"));
         cli.pressCtrlC();
 
-        golden.check(0, run.get(20, TimeUnit.SECONDS));
+        golden.check(0, run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Test

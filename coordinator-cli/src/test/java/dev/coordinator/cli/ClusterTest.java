@@ -3,7 +3,6 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
-import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.AddNodeResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -67,17 +66,10 @@ class ClusterTest extends ThreeNodeTestCase {
                 ClusterOperationsServiceGrpc.getAddNodeMethod(),
                 FakeNode.refusal(Code.FAILED_PRECONDITION, "nobody answers at h:2", FakeNode.reason("NOT_REACHED")));
 
-        // The last attempt has little time. If the machine pauses then, the outcome is rightly unknown.
-        Result result;
-        int before;
-        int runs = 0;
-        do {
-            before = two.requests(AddNodeRequest.class).size();
-            result = cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "6s");
-        } while (result.status() == 4 && ++runs < 5);
+        golden.check(5, cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "6s"));
 
-        golden.check(5, result);
-        assertThat(two.requests(AddNodeRequest.class).size() - before).isBetween(2, 6_000 / 400);
+        // One every 400 ms; the last one has 800 ms left.
+        assertThat(two.requests(AddNodeRequest.class)).hasSize(14);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.Instance;
@@ -76,16 +75,15 @@ class CompletionTest {
 
     @Test
     void namesOfPoolsAndInstancesComeFromTheCluster() {
-        assertThat(names("history", "or")).containsExactly("orders", "orders:eu");
-        assertThat(names("pool", "p")).containsExactly("payments");
-        assertThat(await().until(() -> words("pool", ""), found -> found.contains("payments")))
-                .contains("set", "delete", "payments");
-        assertThat(names("cordon", "orders", "")).containsExactly("orders-1", "other");
-        assertThat(names("switchover", "--timeout", "1s", "orders", "--to", "ot"))
+        assertThat(words("history", "or")).containsExactly("orders", "orders:eu");
+        assertThat(words("pool", "p")).containsExactly("payments");
+        assertThat(words("pool", "")).contains("set", "delete", "payments");
+        assertThat(words("cordon", "orders", "")).containsExactly("orders-1", "other");
+        assertThat(words("switchover", "--timeout", "1s", "orders", "--to", "ot"))
                 .containsExactly("other");
-        assertThat(names("switchover", "orders", "--to=ot")).containsExactly("--to=other");
-        assertThat(names("run", "--pool", "pay")).containsExactly("payments");
-        assertThat(names("run", "--pool", "payments", "--id", "pa")).containsExactly("payments-1");
+        assertThat(words("switchover", "orders", "--to=ot")).containsExactly("--to=other");
+        assertThat(words("run", "--pool", "pay")).containsExactly("payments");
+        assertThat(words("run", "--pool", "payments", "--id", "pa")).containsExactly("payments-1");
         assertThat(words("run", "--", "or")).isEmpty();
         assertThat(node.requests(ListInstancesRequest.class))
                 .extracting(question -> question.getPool())
@@ -96,15 +94,20 @@ class CompletionTest {
     void namesComeFromTheClusterOfTheCommandLine() {
         cli.with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
-        await().pollDelay(Duration.ZERO).untilAsserted(() -> {
-            int before = node.requests(ListPoolsRequest.class).size();
-            assertThat(words("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
-            assertThat(words("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
-            assertThat(node.requests(ListPoolsRequest.class)).hasSize(before + 2);
-        });
+        assertThat(words("--endpoints", node.address(), "pool", "p")).containsExactly("payments");
+        assertThat(words("--endpoints=" + node.address(), "history", "p")).containsExactly("payments");
+        assertThat(node.requests(ListPoolsRequest.class)).hasSize(2);
         assertThat(cli.run("complete", "--", "pool", "p"))
                 .extracting(Result::status, Result::out, Result::err)
                 .containsExactly(0, "", "");
+    }
+
+    @Test
+    void completionGivesUpAfterHalfASecond() {
+        node.neverAnswers(PoolServiceGrpc.getListPoolsMethod(), cli.time());
+
+        assertThat(words("history", "or")).isEmpty();
+        assertThat(node.timeouts()).containsExactly(Duration.ofMillis(500));
     }
 
     @Test
@@ -115,11 +118,6 @@ class CompletionTest {
             golden.check(0, result);
         }
         golden.check(2, cli.run("completion", "tcsh"));
-    }
-
-    /** Completion gives up after half a second, and then one presses Tab again. */
-    private List<String> names(String... line) {
-        return await().pollDelay(Duration.ZERO).until(() -> words(line), found -> !found.isEmpty());
     }
 
     private List<String> words(String... line) {

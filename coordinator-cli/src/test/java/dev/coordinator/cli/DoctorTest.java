@@ -1,12 +1,12 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.Instance;
@@ -17,7 +17,6 @@ import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.StatusResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +31,8 @@ class DoctorTest {
 
     private final FakeNode node = new FakeNode();
     private final String dead = FakeNode.nowhere();
-    private final CliRunner cli = new CliRunner().at(node);
+    private final ManualTime time = new ManualTime().skippingSleeps();
+    private final CliRunner cli = new CliRunner().at(node).withTime(time);
 
     @AfterEach
     void stop() {
@@ -93,11 +93,9 @@ class DoctorTest {
     @Test
     void theClockOfAnIdleClusterIsNotReportedAsSlow() {
         answer("n1");
-        AtomicLong applied = new AtomicLong(System.nanoTime() / 1_000_000);
-        AtomicLong longestGap = new AtomicLong();
+        AtomicLong applied = new AtomicLong(time.nanoTime() / 1_000_000);
         node.answers(PoolServiceGrpc.getListPoolsMethod(), question -> {
-            long gap = System.nanoTime() / 1_000_000 - applied.get();
-            longestGap.accumulateAndGet(gap, Math::max);
+            long gap = time.nanoTime() / 1_000_000 - applied.get();
             applied.addAndGet(Math.min(gap, 2_000));
             return ListPoolsResponse.newBuilder().addPools(Samples.HELD).build();
         });
@@ -106,21 +104,13 @@ class DoctorTest {
                 question ->
                         status("n1").toBuilder().setClusterTimeMs(applied.get()).build());
 
-        // Doctor discards an observation during which the machine has paused.
-        Result result = await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () -> {
-                            applied.set(System.nanoTime() / 1_000_000);
-                            longestGap.set(0);
-                            return cli.run("doctor", "--observe", "3s", "--timeout", "30s", "-o", "json");
-                        },
-                        observed -> longestGap.get() < 1_500
-                                && !findings(observed, "clock-rate").isEmpty());
+        Result result = cli.run("doctor", "--observe", "3s", "-o", "json");
 
         assertThat(findings(result, "clock-rate"))
                 .extracting(finding -> finding.get("level").getAsString())
                 .containsOnly("ok");
-        assertThat(node.requests(ListPoolsRequest.class)).hasSizeGreaterThan(3);
+        // One for the pools, two at the start, and one a second.
+        assertThat(node.requests(ListPoolsRequest.class)).hasSize(6);
     }
 
     private void answer(String leader) {
@@ -144,7 +134,7 @@ class DoctorTest {
                 .setRole(leader.isEmpty() ? NodeRole.NODE_ROLE_CANDIDATE : NodeRole.NODE_ROLE_LEADER)
                 .setTerm(7)
                 .setLeaderId(leader)
-                .setClusterTimeMs(System.nanoTime() / 1_000_000)
+                .setClusterTimeMs(time.nanoTime() / 1_000_000)
                 .setVersion("1.2.3")
                 .addNodes(Node.newBuilder().setNodeId("n1").setApiAddress(node.address()))
                 .build();

@@ -9,6 +9,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
@@ -19,7 +20,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.StatusRuntimeException;
+import io.grpc.internal.GrpcUtil;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
@@ -45,7 +48,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Scripted node, at its own port on loopback or at a Unix domain socket. */
+/**
+ * Scripted node, at its own port on loopback or at a Unix domain socket. It records the deadlines of calls, but ignores
+ * them, because gRPC would measure them in real time.
+ */
 public final class FakeNode implements AutoCloseable {
 
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -54,6 +60,7 @@ public final class FakeNode implements AutoCloseable {
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
     private final List<Object> requests = new CopyOnWriteArrayList<>();
     private final List<String> shown = new CopyOnWriteArrayList<>();
+    private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
     private final Server server;
     private final SocketAddress socketAddress;
     private final String address;
@@ -90,6 +97,7 @@ public final class FakeNode implements AutoCloseable {
         try {
             return builder.fallbackHandlerRegistry(registry)
                     .intercept(new AuthorizationRecorder())
+                    .addStreamTracerFactory(new TimeoutRemover())
                     .directExecutor()
                     .build()
                     .start();
@@ -113,6 +121,23 @@ public final class FakeNode implements AutoCloseable {
         }
     }
 
+    /** The time limit of each call that had one. */
+    public List<Duration> timeouts() {
+        return List.copyOf(timeouts);
+    }
+
+    private final class TimeoutRemover extends ServerStreamTracer.Factory {
+
+        @Override
+        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+            Iterable<Long> nanos = headers.removeAll(GrpcUtil.TIMEOUT_KEY);
+            if (nanos != null) {
+                nanos.forEach(each -> timeouts.add(Duration.ofNanos(each)));
+            }
+            return new ServerStreamTracer() {};
+        }
+    }
+
     /** An address where nothing listens. */
     public static String nowhere() {
         return "127.0.0.1:" + FreePorts.draw();
@@ -133,8 +158,9 @@ public final class FakeNode implements AutoCloseable {
         return streams(method, (question, answers) -> answers.onError(refusal));
     }
 
-    public <Q, A> FakeNode neverAnswers(MethodDescriptor<Q, A> method) {
-        return streams(method, (question, answers) -> {});
+    /** Receives each request, and advances the caller's clock until the request times out. */
+    public <Q, A> FakeNode neverAnswers(MethodDescriptor<Q, A> method, ManualTime callersTime) {
+        return streams(method, (question, answers) -> callersTime.advanceToNextTimer());
     }
 
     public <Q, A> FakeNode streams(MethodDescriptor<Q, A> method, BiConsumer<Q, StreamObserver<A>> handler) {
@@ -188,12 +214,7 @@ public final class FakeNode implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
-        await().dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> server.isTerminated() && !isListening());
+        await().dontCatchUncaughtExceptions().pollInSameThread().until(() -> server.isTerminated() && !isListening());
     }
 
     /** Java closes a listening socket only at the next turn of its selector, which gRPC doesn't wait for. */

@@ -104,7 +104,7 @@ class GlobalOptionsTest {
                 "ca =",
                 "token-file=''")) {
             Path file = config("# mine", line);
-            Result result = cli.run("pools", "--endpoints", "127.0.0.1:7400");
+            Result result = cli.run("pools", "--endpoints", node.address());
 
             assertThat(result.err()).contains(file + ":2: ");
             golden.check(2, result);
@@ -113,6 +113,7 @@ class GlobalOptionsTest {
 
     @Test
     void anInvalidOptionIsReportedWithItsName() {
+        cli.at(node);
         for (String option : List.of("--timeout=5", "--timeout=0s", "--output=yaml", "--limit=0")) {
             golden.check(2, cli.run("pools", option));
         }

@@ -20,14 +20,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 class HelpTest {
 
+    private static final CommandLine ROOT = command("");
+
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
 
-    private final CliRunner cli = new CliRunner();
+    private final CliRunner cli = new CliRunner().with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
     @Test
     void everyCommandHasHelpWithinEightyColumns() {
@@ -56,7 +59,7 @@ class HelpTest {
     void examplesAreNotWrapped(String name) {
         List<String> help = cli.run(words(name, "--help")).out().lines().toList();
 
-        assertThat(Stream.of(command(name).getCommandSpec().usageMessage().footer())
+        assertThat(Stream.of(command(ROOT, name).getCommandSpec().usageMessage().footer())
                         .flatMap(String::lines))
                 .filteredOn(line -> line.startsWith("  "))
                 .allSatisfy(line -> assertThat(help).contains(line.replace("%%", "%")));
@@ -82,22 +85,24 @@ class HelpTest {
     @Test
     void everyCommandHasAnExample() {
         assertThat(commands().filter(name -> !name.isEmpty()))
-                .allSatisfy(name -> assertThat(
-                                command(name).getCommandSpec().usageMessage().footer())
+                .allSatisfy(name -> assertThat(command(ROOT, name)
+                                .getCommandSpec()
+                                .usageMessage()
+                                .footer())
                         .anyMatch(line -> line.startsWith("  ") && line.contains("coordctl")));
     }
 
     @Test
     void everyCommandAcceptsYesWhetherItAsksOrNot() {
         assertThat(commands().filter(name -> !name.isEmpty()))
-                .allMatch(name -> command(name).getCommandSpec().findOption("--yes") != null);
+                .allMatch(name -> command(ROOT, name).getCommandSpec().findOption("--yes") != null);
     }
 
     @Test
     void everyOptionIsInTheManual() throws IOException {
         String manual = Files.readString(Path.of("../docs/reference/coordctl.md"));
 
-        assertThat(commands().flatMap(name -> command(name).getCommandSpec().options().stream()))
+        assertThat(commands().flatMap(name -> command(ROOT, name).getCommandSpec().options().stream()))
                 .filteredOn(option -> !option.hidden())
                 .extracting(OptionSpec::longestName)
                 .hasSizeGreaterThan(100)

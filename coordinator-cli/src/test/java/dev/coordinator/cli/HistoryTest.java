@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -11,7 +12,6 @@ import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
-import java.time.Instant;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class HistoryTest {
 
     @Test
     void sinceLeavesOutOlderChanges() {
-        long now = Instant.now().getEpochSecond();
+        long now = ManualTime.START.getEpochSecond();
         answer(
                 Samples.GRANT.toBuilder()
                         .setTo("app-old")
@@ -78,7 +78,7 @@ class HistoryTest {
 
     @Test
     void aWarningIsPrintedWhenOlderChangesMayBeMissing() {
-        long now = Instant.now().getEpochSecond();
+        long now = ManualTime.START.getEpochSecond();
         Change.Builder[] grants = new Change.Builder[64];
         Arrays.setAll(
                 grants,

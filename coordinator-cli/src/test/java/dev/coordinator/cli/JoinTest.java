@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.Timeouts;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -30,7 +32,7 @@ class JoinTest {
     final GoldenFiles golden = new GoldenFiles();
 
     private final FakeNode node = new FakeNode();
-    private final CliRunner cli = new CliRunner().at(node);
+    private final CliRunner cli = new CliRunner().at(node).withTime(Time.system());
 
     @AfterEach
     void stop() {
@@ -96,7 +98,7 @@ class JoinTest {
     void aSupersededInstanceEndsWithThirteen() throws Exception {
         answer(CheckInResponse.newBuilder().setRole(Role.ROLE_SUPERSEDED));
 
-        Result result = joins().get(20, TimeUnit.SECONDS);
+        Result result = joins().get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(result.status()).isEqualTo(13);
         assertThat(events(result)).containsExactly("joining", "SUPERSEDED");
@@ -108,7 +110,7 @@ class JoinTest {
                 LeaseServiceGrpc.getCheckInMethod(),
                 FakeNode.refusal(Code.INVALID_ARGUMENT, "address: too long", FakeNode.reason("INVALID_FIELD")));
 
-        Result result = joins().get(30, TimeUnit.SECONDS);
+        Result result = joins().get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(result.status()).isEqualTo(2);
         assertThat(result.out() + result.err()).contains("can never accept", "address: too long");
@@ -189,7 +191,7 @@ class JoinTest {
     private Result ctrlC(CompletableFuture<Result> run) throws Exception {
         node.answers(LeaseServiceGrpc.getLeaveMethod(), question -> LeaveResponse.getDefaultInstance());
         cli.pressCtrlC();
-        return run.get(20, TimeUnit.SECONDS);
+        return run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /**

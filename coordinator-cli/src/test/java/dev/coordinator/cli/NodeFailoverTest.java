@@ -13,6 +13,7 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Role;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,11 +44,13 @@ class NodeFailoverTest {
 
     @Test
     void aReadTriesTheNextNodeWhenOneHangs() {
-        one.neverAnswers(PoolServiceGrpc.getGetPoolMethod());
+        one.neverAnswers(PoolServiceGrpc.getGetPoolMethod(), cli.time());
         poolAt(two);
 
         assertThat(cli.run("pool", "orders", "--timeout", "6s").status()).isZero();
         assertThat(one.requests(GetPoolRequest.class)).hasSize(1);
+        assertThat(one.timeouts()).containsExactly(Duration.ofSeconds(3));
+        assertThat(two.timeouts()).first().isEqualTo(Duration.ofSeconds(3));
     }
 
     /** A node cancels a call when its deadline expires there a moment sooner than in the client. */
@@ -124,7 +127,7 @@ class NodeFailoverTest {
 
     @Test
     void aCheckInThatTimesOutIsNotRetried() {
-        one.neverAnswers(LeaseServiceGrpc.getCheckInMethod());
+        one.neverAnswers(LeaseServiceGrpc.getCheckInMethod(), cli.time());
         standbyAt(two);
 
         golden.check(4, cli.run("check-in", "orders", "app-1", "--timeout", "6s"));

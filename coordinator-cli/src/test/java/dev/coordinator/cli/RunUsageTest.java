@@ -8,11 +8,14 @@ import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +30,7 @@ class RunUsageTest {
     private Path folder;
 
     private final FakeNode node = new FakeNode();
-    private final CliRunner cli = new CliRunner().at(node).with("PATH", System.getenv("PATH"));
+    private final CliRunner cli = new CliRunner().at(node);
 
     RunUsageTest() {
         PoolSettings settings = PoolSettings.newBuilder()
@@ -39,6 +42,17 @@ class RunUsageTest {
                 .setPool(Pool.newBuilder().setSettings(settings))
                 .build();
         node.answers(PoolServiceGrpc.getGetPoolMethod(), question -> answer);
+    }
+
+    /** The command looks for these programs, but starts none of them. */
+    @BeforeEach
+    void installEmptyPrograms() throws IOException {
+        Path programs = Files.createDirectory(folder.resolve("bin"));
+        for (String name : List.of("true", "bash", "setsid", "flock", "sh")) {
+            Files.setPosixFilePermissions(
+                    Files.createFile(programs.resolve(name)), PosixFilePermissions.fromString("rwx------"));
+        }
+        cli.with("PATH", programs.toString());
     }
 
     @AfterEach

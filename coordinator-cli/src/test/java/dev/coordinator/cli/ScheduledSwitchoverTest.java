@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.CancelSwitchOverResponse;
 import dev.coordinator.v1.ExplainResponse;
@@ -15,7 +16,6 @@ import dev.coordinator.v1.ScheduleSwitchOverResponse;
 import dev.coordinator.v1.ScheduledSwitchover;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,8 +48,8 @@ class ScheduledSwitchoverTest {
         node.answers(
                 PoolOperationsServiceGrpc.getScheduleSwitchOverMethod(),
                 question -> ScheduleSwitchOverResponse.getDefaultInstance());
-        Instant at = Instant.now().plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.SECONDS);
-        golden.replace("\\d{4}(-\\d\\d){2}T\\d\\d(:\\d\\d){2}Z?", "TIME").replace("in (2d|1d 23h)", "in 2d");
+        Instant at = ManualTime.START.plus(Duration.ofDays(2));
+        golden.replace("\\d{4}(-\\d\\d){2}T\\d\\d(:\\d\\d){2}Z?", "TIME");
 
         golden.check(
                 0, cli.run("switchover", "orders", "--to", "app-2", "--at", at.toString(), "--comment", "new kernel"));
@@ -68,17 +68,13 @@ class ScheduledSwitchoverTest {
         node.answers(
                 PoolOperationsServiceGrpc.getScheduleSwitchOverMethod(),
                 question -> ScheduleSwitchOverResponse.getDefaultInstance());
-        Instant before = Instant.now();
 
         cli.run("switchover", "orders", "--at", "in 10m");
 
         assertThat(node.requests(ScheduleSwitchOverRequest.class))
                 .extracting(ScheduleSwitchOverRequest::getAt)
                 .extracting(at -> Instant.ofEpochSecond(at.getSeconds(), at.getNanos()))
-                .allSatisfy(at -> assertThat(at)
-                        .isBetween(
-                                before.plus(Duration.ofMinutes(10)),
-                                Instant.now().plus(Duration.ofMinutes(10))));
+                .containsExactly(ManualTime.START.plus(Duration.ofMinutes(10)));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
@@ -21,17 +22,16 @@ import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Switchovers and failovers, followed until they are complete. In pool orders app-1 is primary, epoch 17. */
-@Timeout(60)
 class SwitchoverTest {
 
     private static final Change DRAINING = change(ChangeKind.CHANGE_KIND_DRAINING, ChangeCause.CHANGE_CAUSE_SWITCHOVER)
@@ -149,7 +149,7 @@ class SwitchoverTest {
         await().until(() -> cli.out().contains("17"));
         cli.pressCtrlC();
 
-        golden.check(0, run.get(20, TimeUnit.SECONDS));
+        golden.check(0, run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Test
@@ -166,10 +166,13 @@ class SwitchoverTest {
         watchSends(changed(DRAINING), changed(VACATED));
 
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run("switchover", "orders"));
-        await().until(() -> cli.out().contains("released") && !cli.err().isEmpty());
+        await().until(() -> cli.out().contains("released"));
+        assertThat(cli.err()).isEmpty();
+        assertThat(cli.time().advanceToNextTimer()).isEqualTo(Duration.ofSeconds(1));
+        await().until(() -> cli.err().endsWith("\n"));
         cli.pressCtrlC();
 
-        golden.check(0, run.get(20, TimeUnit.SECONDS));
+        golden.check(0, run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Test

@@ -2,7 +2,9 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.ListPoolsResponse;
@@ -130,7 +132,7 @@ class TlsTest {
 
     @Test
     void certificatesAreListedWithWarningsBeforeTheyExpire() {
-        Instant now = Instant.now();
+        Instant now = ManualTime.START;
         node.answers(
                 ClusterServiceGrpc.getStatusMethod(),
                 question -> status().addCertificates(certificate("api", now.plus(Duration.ofHours(242))))
@@ -179,12 +181,13 @@ class TlsTest {
                 .answers(ClusterServiceGrpc.getStatusMethod(), question -> status().build());
     }
 
+    /** The JDK checks certificates by the machine's clock, so these are valid from 2000 for a hundred years. */
     private void certs(String authority, String... more) {
-        String[] words = new String[more.length + 2];
-        words[0] = "certs";
-        words[1] = file(authority);
-        System.arraycopy(more, 0, words, 2, more.length);
-        assertThat(new CliRunner().run(words).status()).isZero();
+        CliRunner issuer = new CliRunner();
+        issuer.time().setWallClock(Instant.parse("2000-01-01T00:00:00Z"));
+        String[] words = {"certs", file(authority), "--days=36500", "--ca-days=36500"};
+        assertThat(issuer.run(ObjectArrays.concat(words, more, String.class)).status())
+                .isZero();
     }
 
     private void profile(String text) throws IOException {

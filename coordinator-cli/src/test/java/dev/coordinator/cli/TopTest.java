@@ -8,7 +8,8 @@ class TopTest {
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
 
-    private final CliRunner cli = new CliRunner().with("TERM", "xterm");
+    private final CliRunner cli =
+            new CliRunner().with("COORDCTL_ENDPOINTS", FakeNode.nowhere()).with("TERM", "xterm");
 
     @Test
     void aTerminalWithoutCursorMovementIsRejected() {

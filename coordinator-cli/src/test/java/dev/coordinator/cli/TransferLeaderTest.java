@@ -1,7 +1,6 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
@@ -11,7 +10,6 @@ import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import dev.coordinator.v1.TransferLeadershipResponse;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -131,10 +129,9 @@ class TransferLeaderTest extends ThreeNodeTestCase {
 
     @Test
     void ctrlCWaitsUntilTheJsonIsWritten() {
-        // Ctrl-C waits for one second at most. If the machine pauses for that long, the output is rightly cut off.
-        Interruption interruption = await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofMinutes(1))
-                .until(this::interruptTransfer, seen -> seen.waited().toSeconds() < 1);
+        cli.withoutSkippingPauses();
+
+        Interruption interruption = interruptTransfer();
 
         assertThat(interruption.out())
                 .contains("\"moved\": false", "\"leaderId\": \"n2\"")
@@ -142,24 +139,20 @@ class TransferLeaderTest extends ThreeNodeTestCase {
         assertThat(interruption.err()).isNotEmpty();
     }
 
-    /** How long Ctrl-C has waited, and the output at that moment. */
-    private record Interruption(Duration waited, String out, String err) {}
+    /** The output at the moment when Ctrl-C ends the process. */
+    private record Interruption(String out, String err) {}
 
     private Interruption interruptTransfer() {
-        polls.set(0);
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
         CompletableFuture<Interruption> interruption = new CompletableFuture<>();
         Thread operator = new Thread(() -> {
-            long pressed = System.nanoTime();
             cli.pressCtrlC();
-            interruption.complete(
-                    new Interruption(Duration.ofNanos(System.nanoTime() - pressed), cli.out(), cli.err()));
+            interruption.complete(new Interruption(cli.out(), cli.err()));
         });
         two.answers(ClusterServiceGrpc.getStatusMethod(), question -> {
             if (polls.incrementAndGet() == 2) {
                 operator.start();
-                await().until(() -> EnumSet.of(Thread.State.TIMED_WAITING, Thread.State.TERMINATED)
-                        .contains(operator.getState()));
+                cli.time().awaitTimer(Duration.ofSeconds(1)); // Ctrl-C waits for the output.
             }
             return status("n2", NodeRole.NODE_ROLE_LEADER).build();
         });

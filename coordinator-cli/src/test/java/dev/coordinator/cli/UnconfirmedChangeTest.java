@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
 import com.google.rpc.RetryInfo;
@@ -13,11 +14,10 @@ import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PauseResponse;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
-import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Changes whose response is lost. */
@@ -34,13 +34,13 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
     void aChangeThatTheLeaderDoesNotConfirmHasAnUnknownOutcome() {
         both();
         one.refuses(ClusterOperationsServiceGrpc.getAddNodeMethod(), follows);
-        two.neverAnswers(ClusterOperationsServiceGrpc.getAddNodeMethod());
+        two.neverAnswers(ClusterOperationsServiceGrpc.getAddNodeMethod(), cli.time());
 
         Result result = cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "5s");
 
         assertThat(result.err()).contains(two.address());
         golden.check(4, result);
-        assertThat(two.requests(AddNodeRequest.class)).isNotEmpty();
+        assertThat(two.requests(AddNodeRequest.class)).hasSize(1);
     }
 
     @Test
@@ -75,7 +75,7 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
     @Test
     void aRejectionAfterAnUnconfirmedChangeMayBeItsResult() {
         both();
-        two.neverAnswers(ClusterOperationsServiceGrpc.getRemoveNodeMethod());
+        two.neverAnswers(ClusterOperationsServiceGrpc.getRemoveNodeMethod(), cli.time());
         one.refuses(
                 ClusterOperationsServiceGrpc.getRemoveNodeMethod(),
                 FakeNode.refusal(Code.NOT_FOUND, "there is no node n3", FakeNode.reason("UNKNOWN_NODE")));
@@ -85,27 +85,27 @@ class UnconfirmedChangeTest extends ThreeNodeTestCase {
 
     @Test
     void theLeaderHasHalfOfTheTimeoutWhateverTheNumberOfNodes() {
-        List<Long> seconds = new CopyOnWriteArrayList<>();
+        List<Duration> timeouts = new CopyOnWriteArrayList<>();
         both();
         two.answers(ClusterServiceGrpc.getStatusMethod(), question -> joining(4));
         two.answers(ClusterOperationsServiceGrpc.getAddNodeMethod(), question -> {
-            seconds.add(Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS));
+            timeouts.add(Iterables.getLast(two.timeouts()));
             return AddNodeResponse.getDefaultInstance();
         });
 
         assertThat(cli.run("cluster", "add", "n4", "--api", "h:1", "--raft", "h:2", "--timeout", "1h")
                         .status())
                 .isZero();
-        assertThat(seconds).singleElement().satisfies(left -> assertThat(left).isGreaterThan(1500));
+        assertThat(timeouts).containsExactly(Duration.ofMinutes(30));
     }
 
     @Test
     void anUnconfirmedChangeOfAPoolHasAnUnknownOutcome() {
-        one.neverAnswers(PoolOperationsServiceGrpc.getPauseMethod());
+        one.neverAnswers(PoolOperationsServiceGrpc.getPauseMethod(), cli.time());
         golden.check(4, cli.run("pause", "orders", "--timeout", "4s"));
 
         one.answers(PoolOperationsServiceGrpc.getPauseMethod(), question -> PauseResponse.getDefaultInstance());
         assertThat(cli.run("pause", "orders").status()).isZero();
-        assertThat(one.requests(PauseRequest.class)).hasSizeGreaterThan(1);
+        assertThat(one.requests(PauseRequest.class)).hasSize(2);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
@@ -68,10 +69,15 @@ class WatchTest {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
 
+            CompletableFuture<Duration> waited = CompletableFuture.supplyAsync(cli.time()::advanceToNextTimer);
             golden.check(4, cli.run("watch", "--endpoints", address, "--timeout", "200ms"));
+            assertThat(waited.join()).isEqualTo(Duration.ofMillis(200));
+
+            waited = CompletableFuture.supplyAsync(cli.time()::advanceToNextTimer);
             assertThat(cli.run("watch", "--endpoints", address + "," + one.address(), "--timeout", "6s")
                             .out())
                     .contains("orders", "app-1");
+            assertThat(waited.join()).isEqualTo(Duration.ofSeconds(3));
         }
     }
 
@@ -212,13 +218,15 @@ class WatchTest {
             streaming.countDown();
         });
         CompletableFuture<Result> run = CompletableFuture.supplyAsync(() -> cli.run("watch"));
-        assertThat(streaming.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(streaming.await(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         await().until(() -> cli.out().endsWith("\n"));
 
         cli.pressCtrlC();
 
-        golden.check(0, run.get(10, TimeUnit.SECONDS));
-        assertThat(cancelled.await(10, TimeUnit.SECONDS)).isTrue();
+        golden.check(0, run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertThat(cancelled.await(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
     }
 
     private void breakLater(StreamObserver<WatchResponse> stream) {
@@ -227,11 +235,11 @@ class WatchTest {
 
     /** Counts from when the command waits for a message: the node may have the request before the command notes the time. */
     private void breakLater(StreamObserver<WatchResponse> stream, Throwable failure) {
-        CompletableFuture<Void> unused = CompletableFuture.runAsync(() ->
-                        await().pollDelay(Duration.ZERO).until(() -> commandThread.getState() == Thread.State.WAITING))
-                .whenCompleteAsync(
-                        (waits, late) -> stream.onError(failure),
-                        CompletableFuture.delayedExecutor(1_200, TimeUnit.MILLISECONDS));
+        CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
+            await().until(() -> commandThread.getState() == Thread.State.WAITING);
+            cli.time().advance(Duration.ofMillis(1_200));
+            stream.onError(failure);
+        });
     }
 
     private static void whenCancelled(StreamObserver<WatchResponse> stream, Runnable action) {

@@ -3,11 +3,13 @@ package dev.coordinator.cli.agent;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
+import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.cli.cycle.NodeCalls;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.gateway.http.LocalRoute;
+import dev.coordinator.time.Time;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -33,20 +35,24 @@ final class Agent implements AutoCloseable {
     private final AgentListeners listeners;
     private final NodeCalls nodeCalls;
 
-    private Agent(EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+    private Agent(
+            Time time, EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
             throws IOException {
         this.loops = loops;
         loop = loops.group().next();
-        upstreamConnection = new UpstreamConnection(upstream, loop, reporter);
-        nodeCalls = new UpstreamCalls(upstreamConnection, upstream.timeout().plus(GRACE));
+        EventLoopTimer timer = new EventLoopTimer(time, loop);
+        upstreamConnection = new UpstreamConnection(timer, upstream, reporter);
+        nodeCalls =
+                new UpstreamCalls(time, upstreamConnection, upstream.timeout().plus(GRACE));
         sessions = new LocalSessions(loop);
-        session = new SharedSession(upstreamConnection, loop, sessions);
+        session = new SharedSession(timer, upstreamConnection, sessions);
         AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
         listeners = AgentListeners.open(
+                time,
                 addresses,
                 loops,
                 new CallRouter(lease, upstreamConnection),
-                new PoolWatches(upstreamConnection, loop).longPolls(),
+                new PoolWatches(timer, upstreamConnection).longPolls(),
                 healthRoutes(upstreamConnection));
     }
 
@@ -69,11 +75,11 @@ final class Agent implements AutoCloseable {
      * @param reporter receives a message when the connection to the cluster changes
      * @throws IOException when a listener can't be opened; the message says which and why
      */
-    static Agent start(UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+    static Agent start(Time time, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
             throws IOException {
         EventLoops loops = EventLoops.start("api");
         try {
-            return new Agent(loops, upstream, addresses, reporter);
+            return new Agent(time, loops, upstream, addresses, reporter);
         } catch (IOException | RuntimeException e) {
             loops.stop(STOP_MILLIS);
             throw e;

@@ -124,6 +124,7 @@ public final class AgentCommand extends CliCommand {
         context.onInterrupt(stopRequested::countDown, STOP_TIMEOUT);
         try (ClusterClient cluster = context.clusterClient();
                 Agent agent = Agent.start(
+                        context.time(),
                         new Agent.UpstreamConfig(
                                 shuffled(cluster.endpoints()),
                                 cluster::openAnonymousChannel,
@@ -154,7 +155,7 @@ public final class AgentCommand extends CliCommand {
     }
 
     private void serveCycleUntilStopped(CycleSettings settings, Agent agent) throws IOException, InterruptedException {
-        CycleServer server = CycleServer.start(settings, agent.nodeCalls(), this::report);
+        CycleServer server = CycleServer.start(context.time(), settings, agent.nodeCalls(), this::report);
         try (server) {
             report("listening for Cycle's API on " + settings.socket());
             stopRequested.await();

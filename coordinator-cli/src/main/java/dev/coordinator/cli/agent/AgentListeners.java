@@ -15,6 +15,7 @@ import dev.coordinator.gateway.http.HttpGateway;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.http.TlsFrontend;
+import dev.coordinator.time.Time;
 import io.grpc.Attributes;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -59,6 +60,7 @@ final class AgentListeners {
     private static final int HANDSHAKE_SECONDS = 10;
     private static final int MIN_KEEPALIVE_SECONDS = 5;
 
+    private final Time time;
     private final EventLoops loops;
     private final CallRouter callRouter;
     private final LongPolls longPolls;
@@ -72,7 +74,8 @@ final class AgentListeners {
     private Optional<HttpGateway> http = Optional.empty();
     private OptionalInt grpcPort = OptionalInt.empty();
 
-    private AgentListeners(EventLoops loops, CallRouter callRouter, LongPolls longPolls) {
+    private AgentListeners(Time time, EventLoops loops, CallRouter callRouter, LongPolls longPolls) {
+        this.time = time;
         this.loops = loops;
         this.callRouter = callRouter;
         this.longPolls = longPolls;
@@ -80,13 +83,14 @@ final class AgentListeners {
 
     /** @throws IOException when a listener can't be opened; the message says which and why */
     static AgentListeners open(
+            Time time,
             ListenAddresses addresses,
             EventLoops loops,
             CallRouter callRouter,
             LongPolls longPolls,
             List<LocalRoute> pages)
             throws IOException {
-        AgentListeners listeners = new AgentListeners(loops, callRouter, longPolls);
+        AgentListeners listeners = new AgentListeners(time, loops, callRouter, longPolls);
         try {
             if (addresses.grpcSocket().isPresent()) {
                 listeners.listen(addresses.grpcSocket().get());
@@ -182,7 +186,7 @@ final class AgentListeners {
 
     /** Stops accepting requests, and aborts active ones after {@code grace}. */
     void close(Duration grace) {
-        long end = System.nanoTime() + grace.toNanos();
+        long end = time.nanoTime() + grace.toNanos();
         socketFile.ifPresent(UnixSocketFile::remove);
         longPolls.shutdown();
         http.ifPresent(HttpGateway::drain);
@@ -192,7 +196,7 @@ final class AgentListeners {
                 http.get().close(grace);
             }
             for (Server server : servers) {
-                if (!server.awaitTermination(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+                if (!server.awaitTermination(Math.max(0, end - time.nanoTime()), TimeUnit.NANOSECONDS)) {
                     server.shutdownNow();
                 }
             }

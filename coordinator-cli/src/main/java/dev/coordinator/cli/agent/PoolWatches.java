@@ -1,5 +1,6 @@
 package dev.coordinator.cli.agent;
 
+import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.http.LongPolls.PoolChange;
 import dev.coordinator.v1.Change;
@@ -12,11 +13,11 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Watches for the pools that clients long-poll. A watch stays open for a while after the last poll, because clients
@@ -24,17 +25,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class PoolWatches implements LongPolls.PoolInterestListener {
 
-    private static final int LINGER_SECONDS = 60;
-    private static final int RETRY_SECONDS = 1;
+    private static final Duration LINGER = Duration.ofSeconds(60);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final UpstreamConnection upstream;
+    private final EventLoopTimer timer;
     private final EventLoop loop;
     private final LongPolls longPolls = new LongPolls(this);
     private final Map<String, PoolWatch> watches = new HashMap<>();
 
-    PoolWatches(UpstreamConnection upstream, EventLoop loop) {
+    PoolWatches(EventLoopTimer timer, UpstreamConnection upstream) {
         this.upstream = upstream;
-        this.loop = loop;
+        this.timer = timer;
+        this.loop = timer.loop();
     }
 
     LongPolls longPolls() {
@@ -63,22 +66,19 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
         }
 
         void keepOpen() {
-            end.ifPresent(timer -> timer.cancel(false));
+            end.ifPresent(closing -> closing.cancel(false));
             end = Optional.empty();
         }
 
         void closeLater() {
-            end = Optional.of(loop.schedule(
-                    () -> {
-                        watches.remove(pool, this);
-                        call.ifPresent(open -> open.cancel("no client polls this pool", null));
-                    },
-                    LINGER_SECONDS,
-                    TimeUnit.SECONDS));
+            end = Optional.of(timer.schedule(LINGER, () -> {
+                watches.remove(pool, this);
+                call.ifPresent(open -> open.cancel("no client polls this pool", null));
+            }));
         }
 
         private void open() {
-            upstream.connect(this::start, why -> retryAfter(RETRY_SECONDS));
+            upstream.connect(this::start, why -> retryAfter(RETRY_PAUSE));
         }
 
         private void start(Channel channel) {
@@ -119,18 +119,15 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
         public void onClose(Status status, Metadata trailers) {
             boolean isRefused = status.getCode() == Status.Code.PERMISSION_DENIED
                     || status.getCode() == Status.Code.UNAUTHENTICATED;
-            loop.execute(() -> retryAfter(isRefused ? LINGER_SECONDS : RETRY_SECONDS));
+            loop.execute(() -> retryAfter(isRefused ? LINGER : RETRY_PAUSE));
         }
 
-        private void retryAfter(int seconds) {
-            Future<?> unused = loop.schedule(
-                    () -> {
-                        if (watches.get(pool) == this) {
-                            open();
-                        }
-                    },
-                    seconds,
-                    TimeUnit.SECONDS);
+        private void retryAfter(Duration pause) {
+            Future<?> unused = timer.schedule(pause, () -> {
+                if (watches.get(pool) == this) {
+                    open();
+                }
+            });
         }
     }
 }

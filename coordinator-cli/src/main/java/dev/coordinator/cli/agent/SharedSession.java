@@ -2,6 +2,7 @@ package dev.coordinator.cli.agent;
 
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.SessionRequest;
@@ -10,6 +11,7 @@ import io.grpc.Channel;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,8 @@ import java.util.function.Consumer;
 final class SharedSession {
 
     static final int MAX_WAITING = 4096;
+
+    private static final Duration TICK = Duration.ofSeconds(1);
 
     /** Listener for events that concern the streams of local clients. */
     interface SessionEventListener {
@@ -38,6 +41,7 @@ final class SharedSession {
     }
 
     private final UpstreamConnection upstream;
+    private final EventLoopTimer timer;
     private final EventLoop loop;
     private final SessionEventListener listener;
     private final Deque<PendingRequest> unsent = new ArrayDeque<>();
@@ -45,12 +49,19 @@ final class SharedSession {
     private int unanswered;
     private long lastId;
 
-    SharedSession(UpstreamConnection upstream, EventLoop loop, SessionEventListener listener) {
+    SharedSession(EventLoopTimer timer, UpstreamConnection upstream, SessionEventListener listener) {
         this.upstream = upstream;
-        this.loop = loop;
+        this.timer = timer;
+        this.loop = timer.loop();
         this.listener = listener;
-        Future<?> unused =
-                loop.scheduleWithFixedDelay(() -> stream.ifPresent(NodeStream::tick), 1, 1, TimeUnit.SECONDS);
+        scheduleTick();
+    }
+
+    private void scheduleTick() {
+        Future<?> unused = timer.schedule(TICK, () -> {
+            stream.ifPresent(NodeStream::tick);
+            scheduleTick();
+        });
     }
 
     void send(PendingRequest pending) {
@@ -106,7 +117,7 @@ final class SharedSession {
                 return;
             }
             if (sent.isEmpty()) {
-                silentSinceNanos = System.nanoTime();
+                silentSinceNanos = timer.time().nanoTime();
             }
             long id = ++lastId;
             sent.put(id, pending);
@@ -116,8 +127,8 @@ final class SharedSession {
 
         /** Abandons an unresponsive node, and follows when the agent connects to another node. */
         void tick() {
-            boolean isSilent =
-                    !sent.isEmpty() && System.nanoTime() - silentSinceNanos > UpstreamConnection.NODE_TIMEOUT_NANOS;
+            boolean isSilent = !sent.isEmpty()
+                    && timer.time().nanoTime() - silentSinceNanos > UpstreamConnection.NODE_TIMEOUT_NANOS;
             boolean mayFinish = !sent.isEmpty() && upstream.wasLeftForFirstNode(channel);
             if (isSilent || (!upstream.isCurrent(channel) && !mayFinish)) {
                 abandon();
@@ -148,7 +159,7 @@ final class SharedSession {
                 return;
             }
             unanswered--;
-            silentSinceNanos = System.nanoTime();
+            silentSinceNanos = timer.time().nanoTime();
             upstream.recordResponse(channel, response.getError().getCode() != Code.UNAVAILABLE_VALUE);
             pending.complete(response);
         }

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import dev.coordinator.cli.cycle.NodeCalls;
+import dev.coordinator.time.Time;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -8,7 +9,8 @@ import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -16,7 +18,7 @@ import java.util.function.Function;
  *
  * @param connectTimeout longer than a round of all endpoints
  */
-record UpstreamCalls(UpstreamConnection upstream, Duration connectTimeout) implements NodeCalls {
+record UpstreamCalls(Time time, UpstreamConnection upstream, Duration connectTimeout) implements NodeCalls {
 
     @Override
     public <T> T call(Function<Channel, T> call) {
@@ -38,13 +40,15 @@ record UpstreamCalls(UpstreamConnection upstream, Duration connectTimeout) imple
     private Channel connect() {
         CompletableFuture<Channel> node = new CompletableFuture<>();
         upstream.connect(node::complete, why -> node.completeExceptionally(StatusProto.toStatusRuntimeException(why)));
+        Future<?> timer = time.schedule(connectTimeout, () -> node.completeExceptionally(new TimeoutException()));
         try {
-            return node.orTimeout(connectTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            return node.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof StatusRuntimeException known
                     ? known
                     : StatusProto.toStatusRuntimeException(AgentErrors.noCoordinator("no response in time"));
+        } finally {
+            timer.cancel(false);
         }
     }
 }

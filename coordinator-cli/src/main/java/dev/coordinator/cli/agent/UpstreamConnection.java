@@ -1,6 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import com.google.rpc.Status;
+import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.NodeProbe;
@@ -50,6 +51,7 @@ final class UpstreamConnection {
     private final List<Endpoint> endpoints;
     private final Function<Endpoint, ManagedChannel> channelFactory;
     private final Optional<ClientToken> token;
+    private final EventLoopTimer timer;
     private final EventLoop loop;
     private final Duration timeout;
     private final Consumer<String> reporter;
@@ -68,18 +70,22 @@ final class UpstreamConnection {
     private String lastReport = "";
 
     /** @param reporter receives a message whenever the connected node changes, or no node can be reached */
-    UpstreamConnection(Agent.UpstreamConfig config, EventLoop loop, Consumer<String> reporter) {
-        this(config, loop, reporter, () -> NodeProbe.pause(ThreadLocalRandom.current()));
+    UpstreamConnection(EventLoopTimer timer, Agent.UpstreamConfig config, Consumer<String> reporter) {
+        this(timer, config, reporter, () -> NodeProbe.pause(ThreadLocalRandom.current()));
     }
 
     UpstreamConnection(
-            Agent.UpstreamConfig config, EventLoop loop, Consumer<String> reporter, Supplier<Duration> probePause) {
+            EventLoopTimer timer,
+            Agent.UpstreamConfig config,
+            Consumer<String> reporter,
+            Supplier<Duration> probePause) {
         this.probePause = probePause;
         this.endpoints = List.copyOf(config.endpoints());
         this.channelFactory = config.channelFactory();
         this.token = config.token();
         this.timeout = config.timeout();
-        this.loop = loop;
+        this.timer = timer;
+        this.loop = timer.loop();
         this.reporter = reporter;
     }
 
@@ -123,10 +129,8 @@ final class UpstreamConnection {
         }
         ManagedChannel channel = channelFactory.apply(endpoint());
         connecting = Optional.of(channel);
-        Future<?> tooLong = loop.schedule(
-                () -> giveUp(channel, "no response in time"),
-                timeout.dividedBy(endpoints.size()).toMillis(),
-                TimeUnit.MILLISECONDS);
+        Future<?> tooLong =
+                timer.schedule(timeout.dividedBy(endpoints.size()), () -> giveUp(channel, "no response in time"));
         awaitReady(channel, tooLong);
     }
 
@@ -202,8 +206,8 @@ final class UpstreamConnection {
                 unavailableSinceNanos = OptionalLong.empty();
                 returnToFirstNode(channel);
             } else if (unavailableSinceNanos.isEmpty()) {
-                unavailableSinceNanos = OptionalLong.of(System.nanoTime());
-            } else if (System.nanoTime() - unavailableSinceNanos.getAsLong() > NODE_TIMEOUT_NANOS) {
+                unavailableSinceNanos = OptionalLong.of(timer.time().nanoTime());
+            } else if (timer.time().nanoTime() - unavailableSinceNanos.getAsLong() > NODE_TIMEOUT_NANOS) {
                 disconnect(channel);
             }
         });
@@ -214,8 +218,8 @@ final class UpstreamConnection {
             nextProbeNanos = OptionalLong.empty();
         } else if (nextProbeNanos.isEmpty()) {
             nextProbeNanos =
-                    OptionalLong.of(System.nanoTime() + probePause.get().toNanos());
-        } else if (System.nanoTime() - nextProbeNanos.getAsLong() >= 0 && probed.isEmpty()) {
+                    OptionalLong.of(timer.time().nanoTime() + probePause.get().toNanos());
+        } else if (timer.time().nanoTime() - nextProbeNanos.getAsLong() >= 0 && probed.isEmpty()) {
             nextProbeNanos = OptionalLong.empty();
             ManagedChannel first = channelFactory.apply(endpoints.get(0));
             probed = Optional.of(first);

@@ -10,6 +10,7 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.time.Time;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,6 +124,10 @@ final class BenchEnvironment {
 
     CommandContext commandContext() {
         return context;
+    }
+
+    Time time() {
+        return context.time();
     }
 
     ClusterClient cluster() {

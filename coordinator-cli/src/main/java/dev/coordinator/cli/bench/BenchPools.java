@@ -1,9 +1,10 @@
 package dev.coordinator.cli.bench;
 
-import com.google.common.util.concurrent.ListenableFuture;
-import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;
@@ -13,20 +14,12 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -89,54 +82,39 @@ final class BenchPools {
      * @return number of pools that could not be deleted
      */
     int delete(String prefix, LongConsumer progress) {
-        EventLoopGroup group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-bench-clean", true));
-        ManagedChannel channel =
-                cluster.openChannel(cluster.endpointsByLastResponse().get(0), group);
-        try {
-            long gone = 0;
-            List<String> left = names(prefix);
-            for (int round = 0; round < ROUNDS && !left.isEmpty(); round++) {
-                for (int from = 0; from < left.size(); from += DELETE_BATCH_SIZE) {
-                    gone += delete(channel, left.subList(from, Math.min(left.size(), from + DELETE_BATCH_SIZE)));
-                    progress.accept(gone);
-                }
-                left = names(prefix);
+        Endpoint node = cluster.endpointsByLastResponse().get(0);
+        long gone = 0;
+        List<String> left = names(prefix);
+        for (int round = 0; round < ROUNDS && !left.isEmpty(); round++) {
+            for (int from = 0; from < left.size(); from += DELETE_BATCH_SIZE) {
+                gone += delete(node, left.subList(from, Math.min(left.size(), from + DELETE_BATCH_SIZE)));
+                progress.accept(gone);
             }
-            return left.size();
-        } finally {
-            channel.shutdownNow();
-            group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(TimeUnit.SECONDS.toMillis(1));
+            left = names(prefix);
         }
+        return left.size();
     }
 
-    private int delete(ManagedChannel channel, List<String> pools) {
-        List<ListenableFuture<DeletePoolResponse>> responses = new ArrayList<>();
-        for (String pool : pools) {
-            responses.add(ClientCalls.futureUnaryCall(
-                    channel.newCall(
-                            PoolOperationsServiceGrpc.getDeletePoolMethod(),
-                            CallOptions.DEFAULT.withDeadlineAfter(
-                                    cluster.timeout().toNanos(), TimeUnit.NANOSECONDS)),
-                    DeletePoolRequest.newBuilder()
-                            .setPool(pool)
-                            .setRequestedBy(requestedBy)
-                            .setComment("end of a benchmark")
-                            .build()));
-        }
-        return Math.toIntExact(responses.stream().filter(BenchPools::isGone).count());
+    private int delete(Endpoint node, List<String> pools) {
+        List<DeletePoolRequest> requests = pools.stream()
+                .map(pool -> DeletePoolRequest.newBuilder()
+                        .setPool(pool)
+                        .setRequestedBy(requestedBy)
+                        .setComment("end of a benchmark")
+                        .build())
+                .toList();
+        return Math.toIntExact(
+                cluster.callMany(node, PoolOperationsServiceGrpc.getDeletePoolMethod(), requests).stream()
+                        .filter(BenchPools::isGone)
+                        .count());
     }
 
     /** Whether the pool is deleted. Missing permission is an error; other failures are retried. */
-    private static boolean isGone(ListenableFuture<DeletePoolResponse> response) {
-        try {
-            Uninterruptibles.getUninterruptibly(response);
-            return true;
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof StatusRuntimeException rejected
-                    && rejected.getStatus().getCode() == Code.PERMISSION_DENIED) {
-                throw rejected;
-            }
-            return false;
+    private static boolean isGone(CallResult<DeletePoolResponse> result) {
+        Optional<StatusRuntimeException> failure = result.failure().map(FailedAttempt::failure);
+        if (failure.isPresent() && failure.get().getStatus().getCode() == Code.PERMISSION_DENIED) {
+            throw failure.get();
         }
+        return failure.isEmpty();
     }
 }

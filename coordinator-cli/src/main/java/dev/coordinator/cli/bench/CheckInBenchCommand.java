@@ -113,26 +113,26 @@ public final class CheckInBenchCommand extends CliCommand {
     private BenchReport measure(BenchEnvironment environment, List<TcpEndpoint> ports) {
         int connections = callStyle == CallStyle.http ? load.inFlight : load.usedConnections();
         LoadGenerator.ClientFactory clientFactory = callStyle.clientFactory(environment, ports, load.nodes);
-        try (LoadGenerator generator =
-                new LoadGenerator(connections, load.simulatedInstances(environment.prefix()), clientFactory)) {
+        try (LoadGenerator generator = new LoadGenerator(
+                environment.time(), connections, load.simulatedInstances(environment.prefix()), clientFactory)) {
             environment.onStop(generator::stop);
             Measurement measurement = new Measurement(environment);
             Duration period = rate == 0 ? Duration.ZERO : Duration.ofSeconds(1).dividedBy(rate);
             LatencyRecorder registration = generator.runPhase(
-                    LoadPhase.once(load.inFlight, load.registrationTimeout()),
+                    LoadPhase.once(environment.time(), load.inFlight, load.registrationTimeout()),
                     measurement.countProgress(load.instanceCount(), "instances have checked in"));
             if (!environment.isStopped()) {
                 requireRegistered(registration);
             }
             generator.runPhase(
-                    LoadPhase.lasting(warmUp, load.inFlight, period),
+                    LoadPhase.lasting(environment.time(), warmUp, load.inFlight, period),
                     measurement.rateProgress(warmUp, "check-ins/s, warming up"));
             return measurement.measure(
                     describe(connections),
                     "check-in",
                     duration,
                     () -> generator.runPhase(
-                            LoadPhase.lasting(duration, load.inFlight, period),
+                            LoadPhase.lasting(environment.time(), duration, load.inFlight, period),
                             measurement.rateProgress(duration, "check-ins/s")));
         }
     }

@@ -12,6 +12,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -101,15 +101,18 @@ public final class FailoverBenchCommand extends CliCommand {
         private static final String NOT_NOTIFIED = "no new primary within 15s";
         private static final String DEAD = "dead";
 
+        private final Time time;
         private final BenchEnvironment environment;
         private final FailoverTrigger trigger;
         private final int moves;
         private final Coordinator one;
         private final Coordinator other;
-        private final CancellationSignal cancellation = new CancellationSignal();
+        private final CancellationSignal cancellation;
         private final LatencyRecorder latencies = new LatencyRecorder();
 
         FailoverLatencyBenchmark(BenchEnvironment environment, FailoverTrigger trigger, int moves) {
+            this.time = environment.time();
+            this.cancellation = new CancellationSignal(time);
             this.environment = environment;
             this.trigger = trigger;
             this.moves = moves;
@@ -152,7 +155,7 @@ public final class FailoverBenchCommand extends CliCommand {
             for (int move = 0; move < moves && !cancellation.isCancelled(); move++) {
                 int pool = move % pools.size();
                 cancellation.sleep(MOVE_INTERVAL);
-                long begin = System.nanoTime();
+                long begin = time.nanoTime();
                 begin(pools.get(pool), primaries.get(pool));
                 Optional<FailoverPool.PrimaryNotified> next = pools.get(pool).awaitPrimary(TIMEOUT);
                 next.ifPresent(primaryNotified -> primaries.set(pool, primaryNotified.instance()));
@@ -192,11 +195,11 @@ public final class FailoverBenchCommand extends CliCommand {
             }
         }
 
-        /** @param endNanos end of its lease, at most one commit early, by {@link System#nanoTime} */
+        /** @param endNanos end of its lease, at most one commit early, by {@link Time#nanoTime} */
         private record DeadPrimary(FailoverPool failoverPool, long endNanos) {}
 
         private DeadPrimary begin(FailoverPool failoverPool) {
-            long sentNanos = System.nanoTime();
+            long sentNanos = time.nanoTime();
             CheckInResponse response = environment
                     .cluster()
                     .read(
@@ -246,13 +249,13 @@ public final class FailoverBenchCommand extends CliCommand {
                                             .setLeaseTtlMs(TTL.toMillis()))
                                     .setRequestedBy(environment.commandContext().userAtHost())
                                     .build());
-            return new FailoverPool(name);
+            return new FailoverPool(time, name);
         }
 
         private void awaitRegistration(FailoverPool failoverPool) {
-            long end = System.nanoTime() + TIMEOUT.toNanos();
+            long end = time.nanoTime() + TIMEOUT.toNanos();
             while (!failoverPool.areAllRegistered()) {
-                if (System.nanoTime() - end > 0 || cancellation.isCancelled()) {
+                if (time.nanoTime() - end > 0 || cancellation.isCancelled()) {
                     throw new BenchException("The instances of a new pool could not register.");
                 }
                 cancellation.sleep(POLL_INTERVAL);
@@ -281,11 +284,13 @@ public final class FailoverBenchCommand extends CliCommand {
             /** An instance was notified that it is primary. */
             record PrimaryNotified(String instance, long atNanos) {}
 
+            private final Time time;
             private final String pool;
             private final Map<String, Membership> members = new ConcurrentHashMap<>();
             private final BlockingQueue<PrimaryNotified> notifications = new LinkedBlockingQueue<>();
 
-            FailoverPool(String pool) {
+            FailoverPool(Time time, String pool) {
+                this.time = time;
                 this.pool = pool;
             }
 
@@ -297,7 +302,7 @@ public final class FailoverBenchCommand extends CliCommand {
                 members.put(instance, coordinator.join(Member.of(pool, instance), new PrimaryListener() {
                     @Override
                     public void onPrimary(Epoch epoch) {
-                        notifications.add(new PrimaryNotified(instance, System.nanoTime()));
+                        notifications.add(new PrimaryNotified(instance, time.nanoTime()));
                     }
 
                     @Override
@@ -310,7 +315,7 @@ public final class FailoverBenchCommand extends CliCommand {
             /** Waits for the next primary; empty if there is none in this time. */
             Optional<PrimaryNotified> awaitPrimary(Duration timeout) {
                 try {
-                    return Optional.ofNullable(notifications.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+                    return time.poll(notifications, timeout);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,8 +27,8 @@ final class LoadGenerator implements AutoCloseable {
     private final EventLoopGroup loops = new NioEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
             new DefaultThreadFactory("coordctl-bench", true));
-    private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("coordctl-bench-clock", true));
+    private final Time time;
+    private final ScheduledExecutorService ticker;
     private final List<LoadWorker> loadWorkers = new ArrayList<>();
     private boolean closed;
 
@@ -39,7 +39,9 @@ final class LoadGenerator implements AutoCloseable {
     }
 
     /** Distributes the instances among the connections. */
-    LoadGenerator(int connections, List<SimulatedInstance> instances, ClientFactory clientFactory) {
+    LoadGenerator(Time time, int connections, List<SimulatedInstance> instances, ClientFactory clientFactory) {
+        this.time = time;
+        ticker = time.newScheduler(new DefaultThreadFactory("coordctl-bench-clock", true));
         for (int number = 0; number < connections; number++) {
             int worker = number;
             List<SimulatedInstance> own = new ArrayList<>();
@@ -47,7 +49,7 @@ final class LoadGenerator implements AutoCloseable {
                 own.add(instances.get(instance));
             }
             EventLoop loop = loops.next();
-            loadWorkers.add(new LoadWorker(loop, listener -> clientFactory.create(worker, loop, listener), own));
+            loadWorkers.add(new LoadWorker(time, loop, listener -> clientFactory.create(worker, loop, listener), own));
         }
     }
 
@@ -63,7 +65,7 @@ final class LoadGenerator implements AutoCloseable {
         for (int worker = 0; worker < loadWorkers.size(); worker++) {
             ends.add(loadWorkers.get(worker).run(share(loadPhase, worker)));
         }
-        var ticks = clock.scheduleAtFixedRate(
+        var ticks = ticker.scheduleAtFixedRate(
                 () -> loadWorkers.forEach(loadPhase.isPaced() ? LoadWorker::tick : loadWorker -> {}),
                 LoadPhase.TICK_NANOS,
                 LoadPhase.TICK_NANOS,
@@ -78,9 +80,9 @@ final class LoadGenerator implements AutoCloseable {
         return whole;
     }
 
-    private static boolean awaitEnd(CompletableFuture<Void> all) {
+    private boolean awaitEnd(CompletableFuture<Void> all) {
         try {
-            all.get(PROGRESS_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+            time.get(all, PROGRESS_INTERVAL);
             return true;
         } catch (TimeoutException stillRunning) {
             return false;
@@ -117,7 +119,7 @@ final class LoadGenerator implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
-        clock.shutdownNow();
+        ticker.shutdownNow();
         loadWorkers.forEach(LoadWorker::close);
         loops.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
@@ -127,7 +129,7 @@ final class LoadGenerator implements AutoCloseable {
      * Phase of a load.
      *
      * @param inFlight maximum number of pending check-ins
-     * @param beginNanos start, by {@link System#nanoTime}
+     * @param beginNanos start, by {@link Time#nanoTime}
      * @param endNanos end, by the same clock; nothing is due after it
      * @param period time between two check-ins; zero: no fixed rate
      * @param once whether each instance checks in only until its first response
@@ -138,19 +140,19 @@ final class LoadGenerator implements AutoCloseable {
         static final long TICK_NANOS = Duration.ofMillis(1).toNanos();
 
         /** Each instance once, within this time. */
-        static LoadPhase once(int inFlight, Duration timeout) {
-            return once(inFlight, timeout, Duration.ZERO);
+        static LoadPhase once(Time time, int inFlight, Duration timeout) {
+            return once(time, inFlight, timeout, Duration.ZERO);
         }
 
         /** Each instance once, at a fixed rate. */
-        static LoadPhase once(int inFlight, Duration timeout, Duration period) {
-            long now = System.nanoTime();
+        static LoadPhase once(Time time, int inFlight, Duration timeout, Duration period) {
+            long now = time.nanoTime();
             return new LoadPhase(inFlight, now, now + timeout.toNanos(), period, true);
         }
 
         /** All instances repeatedly, for this time. */
-        static LoadPhase lasting(Duration duration, int inFlight, Duration period) {
-            long now = System.nanoTime();
+        static LoadPhase lasting(Time time, Duration duration, int inFlight, Duration period) {
+            long now = time.nanoTime();
             return new LoadPhase(inFlight, now, now + duration.toNanos(), period, false);
         }
 

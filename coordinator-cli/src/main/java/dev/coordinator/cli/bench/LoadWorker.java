@@ -1,6 +1,8 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
+import dev.coordinator.cli.connection.EventLoopTimer;
+import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -8,7 +10,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ final class LoadWorker implements CheckInClient.ResponseListener {
     private static final String NO_RESPONSE = "no response";
     private static final String NOT_SENT = "not sent in time";
 
+    private final Time time;
+    private final EventLoopTimer timer;
     private final EventLoop loop;
     private final CheckInClient checkInClient;
     private final List<SimulatedInstance> instances;
@@ -42,9 +45,12 @@ final class LoadWorker implements CheckInClient.ResponseListener {
 
     /** @param checkInClient creates the client, which reports to this worker */
     LoadWorker(
+            Time time,
             EventLoop loop,
             Function<CheckInClient.ResponseListener, CheckInClient> checkInClient,
             Collection<SimulatedInstance> instances) {
+        this.time = time;
+        this.timer = new EventLoopTimer(time, loop);
         this.loop = loop;
         this.checkInClient = checkInClient.apply(this);
         this.instances = List.copyOf(instances);
@@ -80,7 +86,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
                 sendDue(next);
             }
         });
-        long untilEnd = Math.max(0, loadPhase.endNanos() - System.nanoTime());
+        long untilEnd = Math.max(0, loadPhase.endNanos() - time.nanoTime());
         schedule(this::sendIfRunning, untilEnd);
         schedule(() -> end(next), untilEnd + FINAL_RESPONSE_TIMEOUT.toNanos());
         return next.ended;
@@ -123,7 +129,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
 
     private void sendDue(PhaseRun phaseRun) {
         LoadPhase loadPhase = phaseRun.loadPhase;
-        long now = System.nanoTime();
+        long now = time.nanoTime();
         boolean ended = now - loadPhase.endNanos() >= 0;
         while (!ended && phaseRun.hasRoom() && !idle.isEmpty()) {
             long due = loadPhase.dueNanos(phaseRun.sent, now);
@@ -153,7 +159,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
             return;
         }
         now.waiting--;
-        now.latencies.recordResponse(System.nanoTime() - instance.dueNanos());
+        now.latencies.recordResponse(time.nanoTime() - instance.dueNanos());
         (now.loadPhase.once() ? done : idle).add(instance);
         sendDue(now);
     }
@@ -180,7 +186,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
     }
 
     private void schedule(Runnable task, long nanos) {
-        var unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        var unused = timer.schedule(Duration.ofNanos(nanos), task);
     }
 
     /** The phase in which the check-in was sent; null if that has ended. */
@@ -203,7 +209,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
 
     private void countUnanswered(PhaseRun phaseRun) {
         if (phaseRun.waiting > 0) {
-            long now = System.nanoTime();
+            long now = time.nanoTime();
             instances.stream()
                     .filter(instance -> instance.isWaiting() && phaseRunOf(instance) == phaseRun)
                     .forEach(instance -> phaseRun.latencies.recordWait(now - instance.dueNanos()));
@@ -211,8 +217,8 @@ final class LoadWorker implements CheckInClient.ResponseListener {
         }
     }
 
-    private static void countUnsent(PhaseRun phaseRun) {
-        long end = Math.min(System.nanoTime(), phaseRun.loadPhase.endNanos());
+    private void countUnsent(PhaseRun phaseRun) {
+        long end = Math.min(time.nanoTime(), phaseRun.loadPhase.endNanos());
         long missed = 0;
         while (phaseRun.loadPhase.isPaced()
                 && !phaseRun.loadPhase.once()

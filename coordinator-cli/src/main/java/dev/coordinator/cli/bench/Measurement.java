@@ -23,9 +23,9 @@ final class Measurement {
     BenchReport measure(String what, String noun, Duration timeout, Supplier<LatencyRecorder> work) {
         List<NodeUsage> before = NodeUsage.read(environment.cluster());
         Duration ownBefore = ownCpu();
-        long begin = System.nanoTime();
+        long begin = environment.time().nanoTime();
         LatencyRecorder latencies = work.get();
-        Duration passed = Duration.ofNanos(System.nanoTime() - begin);
+        Duration passed = environment.time().since(begin);
         Duration own = ownCpu().minus(ownBefore);
         List<NodeUsage> uses = NodeUsage.between(before, NodeUsage.read(environment.cluster()));
         return new BenchReport(what, noun, passed.compareTo(timeout) < 0 ? passed : timeout, latencies, uses, own);
@@ -33,9 +33,9 @@ final class Measurement {
 
     /** Progress of a phase with a duration: the elapsed part, and the responses per second. */
     LongConsumer rateProgress(Duration length, String label) {
-        long begin = System.nanoTime();
+        long begin = environment.time().nanoTime();
         return responses -> {
-            double passed = System.nanoTime() - begin;
+            double passed = environment.time().nanoTime() - begin;
             environment.progress().update(passed / length.toNanos(), (long) (responses / (passed / 1e9)) + " " + label);
         };
     }

@@ -31,7 +31,10 @@ public final class RegistrationBenchCommand extends CliCommand {
     private BenchReport measure(BenchEnvironment environment) {
         LoadGenerator.ClientFactory clientFactory = CallStyle.session.clientFactory(environment, List.of(), load.nodes);
         try (LoadGenerator generator = new LoadGenerator(
-                load.usedConnections(), load.simulatedInstances(environment.prefix()), clientFactory)) {
+                environment.time(),
+                load.usedConnections(),
+                load.simulatedInstances(environment.prefix()),
+                clientFactory)) {
             environment.onStop(generator::stop);
             Measurement measurement = new Measurement(environment);
             String what = "First check-ins of " + Formats.count(load.pools, "pool") + " of "
@@ -42,7 +45,7 @@ public final class RegistrationBenchCommand extends CliCommand {
                     "registration",
                     load.registrationTimeout(),
                     () -> generator.runPhase(
-                            LoadPhase.once(load.inFlight, load.registrationTimeout()),
+                            LoadPhase.once(environment.time(), load.inFlight, load.registrationTimeout()),
                             measurement.countProgress(load.instanceCount(), "instances have checked in")));
         }
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Renewal;
@@ -39,7 +40,7 @@ final class SimulatedInstance {
         return instance;
     }
 
-    /** When the pending check-in was due, by {@link System#nanoTime}. Thread-safe. */
+    /** When the pending check-in was due, by {@link Time#nanoTime}. Thread-safe. */
     long dueNanos() {
         return dueNanos;
     }

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.bench;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import dev.coordinator.time.Time;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -21,9 +21,9 @@ final class Site implements AutoCloseable {
 
     private static final long LOOK_MILLIS = 100;
 
-    private final EventLoopGroup loops =
-            new NioEventLoopGroup(Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("site", true));
-    private final SiteTally tally = new SiteTally(System.nanoTime());
+    private final EventLoopGroup loops;
+    private final Time time;
+    private final SiteTally tally;
     private final ConnectTurns turns;
     private final List<SiteInstance> instances = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -37,6 +37,7 @@ final class Site implements AutoCloseable {
      * @param maxConnecting instances that connect at the same time
      */
     Site(
+            Time time,
             String prefix,
             int count,
             int nodes,
@@ -44,6 +45,33 @@ final class Site implements AutoCloseable {
             Duration ramp,
             Duration maxInterval,
             int maxConnecting) {
+        this(
+                time,
+                new NioEventLoopGroup(
+                        Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("site", true)),
+                prefix,
+                count,
+                nodes,
+                connector,
+                ramp,
+                maxInterval,
+                maxConnecting);
+    }
+
+    /** @param loops run the instances and their timers: one thread for the timers of all would slow the load down */
+    Site(
+            Time time,
+            EventLoopGroup loops,
+            String prefix,
+            int count,
+            int nodes,
+            SiteInstance.Connector connector,
+            Duration ramp,
+            Duration maxInterval,
+            int maxConnecting) {
+        this.time = time;
+        this.loops = loops;
+        tally = new SiteTally(time.nanoTime());
         turns = new ConnectTurns(maxConnecting);
         for (int number = 0; number < count; number++) {
             SimulatedInstance identity = new SimulatedInstance(
@@ -51,7 +79,7 @@ final class Site implements AutoCloseable {
                     Integer.toString(number + 1),
                     ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
             SiteInstance instance =
-                    new SiteInstance(number, identity, nodes, connector, loops.next(), tally, turns, maxInterval);
+                    new SiteInstance(time, number, identity, nodes, connector, loops.next(), tally, turns, maxInterval);
             instances.add(instance);
             instance.start(ramp.toNanos() / count * number);
         }
@@ -62,7 +90,7 @@ final class Site implements AutoCloseable {
     }
 
     SiteTotals totals() {
-        return tally.totals(System.nanoTime());
+        return tally.totals(time.nanoTime());
     }
 
     /**
@@ -71,14 +99,14 @@ final class Site implements AutoCloseable {
      * @param progress receives the part of the time that has passed
      * @return latencies and failures since the previous call
      */
-    LatencyRecorder run(Duration time, Predicate<SiteTotals> until, DoubleConsumer progress) {
-        long began = System.nanoTime();
-        for (long left = time.toNanos(); left > 0; left = time.toNanos() - (System.nanoTime() - began)) {
+    LatencyRecorder run(Duration length, Predicate<SiteTotals> until, DoubleConsumer progress) {
+        long began = time.nanoTime();
+        for (long left = length.toNanos(); left > 0; left = length.toNanos() - (time.nanoTime() - began)) {
             long look = Math.min(left, TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
-            if (until.test(totals()) || Uninterruptibles.awaitUninterruptibly(stopped, look, TimeUnit.NANOSECONDS)) {
+            if (until.test(totals()) || time.awaitUninterruptibly(Duration.ofNanos(look), stopped::await)) {
                 break;
             }
-            progress.accept(1 - (double) left / time.toNanos());
+            progress.accept(1 - (double) left / length.toNanos());
         }
         return tally.endPhase();
     }

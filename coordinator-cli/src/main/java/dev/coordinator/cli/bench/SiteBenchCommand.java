@@ -103,8 +103,15 @@ public final class SiteBenchCommand extends CliCommand {
         List<TcpEndpoint> nodes = http == null ? grpcPorts(environment) : ports;
         SiteConnections connections = new SiteConnections(nodes, context.tls(), context.token());
         SiteInstance.Connector connector = http == null ? connections::session : connections::http;
-        Site site =
-                new Site(environment.prefix(), instances, nodes.size(), connector, ramp, interval, ConnectTurns.USUAL);
+        Site site = new Site(
+                environment.time(),
+                environment.prefix(),
+                instances,
+                nodes.size(),
+                connector,
+                ramp,
+                interval,
+                ConnectTurns.USUAL);
         BenchReport report;
         LatencyRecorder start;
         try (site) {

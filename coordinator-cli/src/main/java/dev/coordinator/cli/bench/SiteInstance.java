@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
@@ -27,6 +28,7 @@ final class SiteInstance {
         CheckInClient connect(int instance, int node, EventLoop loop, CheckInClient.ResponseListener listener);
     }
 
+    private final Time time;
     private final int number;
     private final SimulatedInstance instance;
     private final int nodes;
@@ -47,6 +49,7 @@ final class SiteInstance {
     private boolean isStopped;
 
     SiteInstance(
+            Time time,
             int number,
             SimulatedInstance instance,
             int nodes,
@@ -55,6 +58,7 @@ final class SiteInstance {
             SiteTally tally,
             ConnectTurns turns,
             Duration maxInterval) {
+        this.time = time;
         this.number = number;
         this.instance = instance;
         this.nodes = nodes;
@@ -76,7 +80,7 @@ final class SiteInstance {
             isStopped = true;
             cancelTimer();
             disconnect();
-            if (epoch != 0 && System.nanoTime() - leaseEndNanos > 0) {
+            if (epoch != 0 && time.nanoTime() - leaseEndNanos > 0) {
                 tally.leaseLost();
             }
         });
@@ -105,14 +109,14 @@ final class SiteInstance {
     private void send() {
         Connection open = connection == null ? new Connection() : connection;
         connection = open;
-        instance.startCheckIn(System.nanoTime());
+        instance.startCheckIn(time.nanoTime());
         after(TIMEOUT_NANOS, () -> failed("no response in 5s"));
         open.client.send(instance);
     }
 
     private void answered(CheckInResponse response) {
         endTurn();
-        long now = System.nanoTime();
+        long now = time.nanoTime();
         boolean isPrimary = response.getRole() == Role.ROLE_PRIMARY;
         boolean isRenewed =
                 isPrimary && response.getEpoch() == epoch && response.getReason() == RoleReason.ROLE_REASON_RENEWED;
@@ -144,7 +148,7 @@ final class SiteInstance {
         }
         if (wasServed && !isInterrupted) {
             isInterrupted = true;
-            tally.interrupted(System.nanoTime());
+            tally.interrupted(time.nanoTime());
         }
         instance.finishCheckIn();
         instance.forgetHandle();

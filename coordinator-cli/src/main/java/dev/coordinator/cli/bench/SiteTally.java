@@ -1,9 +1,10 @@
 package dev.coordinator.cli.bench;
 
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the instances of a site have experienced. Thread-safe. Times are those of {@link System#nanoTime}. */
+/** What the instances of a site have experienced. Thread-safe. Times are those of {@link Time#nanoTime}. */
 final class SiteTally {
 
     private final long beganNanos;

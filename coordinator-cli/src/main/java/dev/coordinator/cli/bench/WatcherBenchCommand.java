@@ -7,6 +7,7 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -86,7 +87,10 @@ public final class WatcherBenchCommand extends CliCommand {
         try (WatcherLoad watches = new WatcherLoad(
                         environment.cluster(), nodes, load.connections, watchers, environment.prefix(), firsts);
                 LoadGenerator generator = new LoadGenerator(
-                        1, instances, CallStyle.session.clientFactory(environment, List.of(), load.nodes))) {
+                        environment.time(),
+                        1,
+                        instances,
+                        CallStyle.session.clientFactory(environment, List.of(), load.nodes))) {
             environment.onStop(generator::stop);
             if (!watches.awaitSynced(TIMEOUT)) {
                 throw new BenchException("Not all watches received the current state within 30s. " + watches.failure());
@@ -105,7 +109,10 @@ public final class WatcherBenchCommand extends CliCommand {
 
     private LatencyRecorder runPhase(BenchEnvironment environment, LoadGenerator generator, WatcherLoad watches) {
         LoadPhase loadPhase = LoadPhase.once(
-                load.inFlight, load.registrationTimeout(), Duration.ofSeconds(1).dividedBy(rate));
+                environment.time(),
+                load.inFlight,
+                load.registrationTimeout(),
+                Duration.ofSeconds(1).dividedBy(rate));
         LatencyRecorder checkIns = generator.runPhase(
                 loadPhase, new Measurement(environment).countProgress(load.pools, "pools have a primary"));
         int expected = Math.toIntExact(checkIns.responses() * watchers);
@@ -135,6 +142,7 @@ public final class WatcherBenchCommand extends CliCommand {
      */
     static final class WatcherLoad implements AutoCloseable {
 
+        private final Time time;
         private final Map<String, SimulatedInstance> instanceByPool;
         private final CountDownLatch synced;
         private final Semaphore notifications = new Semaphore(0);
@@ -156,6 +164,7 @@ public final class WatcherBenchCommand extends CliCommand {
                 int watchers,
                 String prefix,
                 Map<String, SimulatedInstance> expected) {
+            this.time = cluster.time();
             this.instanceByPool = expected;
             this.synced = new CountDownLatch(watchers);
             for (int connection = 0; connection < connections; connection++) {
@@ -177,13 +186,12 @@ public final class WatcherBenchCommand extends CliCommand {
          * failed.
          */
         boolean awaitSynced(Duration timeout) throws InterruptedException {
-            return synced.await(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    && failure().isEmpty();
+            return time.await(timeout, synced::await) && failure().isEmpty();
         }
 
         /** Waits for this number of notifications, over all watches. Returns false after this time. */
         boolean awaitNotifications(int count, Duration timeout) throws InterruptedException {
-            return notifications.tryAcquire(count, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return time.await(timeout, (amount, unit) -> notifications.tryAcquire(count, amount, unit));
         }
 
         /** Reason for the end of a watch; empty if none has ended. */
@@ -204,7 +212,7 @@ public final class WatcherBenchCommand extends CliCommand {
             SimulatedInstance instance = instanceByPool.get(change.getPool());
             if (instance != null && change.getKind() == ChangeKind.CHANGE_KIND_GRANTED) {
                 synchronized (latencies) {
-                    latencies.recordResponse(System.nanoTime() - instance.dueNanos());
+                    latencies.recordResponse(time.nanoTime() - instance.dueNanos());
                 }
                 notifications.release();
             }

@@ -12,6 +12,7 @@ import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.time.Time;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,7 +25,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,7 +78,7 @@ public final class BundleCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        Instant now = Instant.now();
+        Instant now = context.time().instant();
         Path path = out == null ? Path.of("coordinator-debug-" + STAMP.format(now) + ".zip") : out;
         OutputTarget file = new OutputTarget(context, path);
         file.requireNoTerminal();
@@ -120,7 +120,7 @@ public final class BundleCommand extends CliCommand {
     }
 
     private void addHostsFiles(BundleContents contents) {
-        NodeHostFiles host = new NodeHostFiles(context.root(), context.environmentVariable("PATH"));
+        NodeHostFiles host = new NodeHostFiles(context.time(), context.root(), context.environmentVariable("PATH"));
         Path configuration = config == null ? host.configuration() : config;
         add(
                 new HostText("node/configuration.yaml", "The node's configuration", configuration.toString()),
@@ -187,6 +187,7 @@ public final class BundleCommand extends CliCommand {
         private static final int MAX_TAIL_BYTES = 2 * 1024 * 1024;
         private static final int MAX_SECONDS = 20;
 
+        private final Time time;
         private final Path root;
         private final String path;
 
@@ -196,7 +197,8 @@ public final class BundleCommand extends CliCommand {
          * @param root root of the file system
          * @param path search path for programs, as in {@code PATH}
          */
-        NodeHostFiles(Path root, String path) {
+        NodeHostFiles(Time time, Path root, String path) {
+            this.time = time;
             this.root = root;
             this.path = path;
         }
@@ -259,9 +261,9 @@ public final class BundleCommand extends CliCommand {
                     .orElseThrow(() -> new IOException("journalctl was not found"));
         }
 
-        private static void await(Process process) throws IOException {
+        private void await(Process process) throws IOException {
             try {
-                if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
+                if (!time.await(Duration.ofSeconds(MAX_SECONDS), process::waitFor)) {
                     throw new IOException("journalctl took longer than " + MAX_SECONDS + "s");
                 }
             } catch (InterruptedException e) {

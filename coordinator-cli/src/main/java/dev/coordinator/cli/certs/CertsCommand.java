@@ -157,7 +157,7 @@ public final class CertsCommand extends CliCommand {
 
     private void issue(CertificateDirectory directory, List<CertificateSubject> subjects)
             throws IOException, GeneralSecurityException {
-        Instant now = Instant.now();
+        Instant now = context.time().instant();
         Path authorityFile = directory.certificate(CertificateDirectory.AUTHORITY);
         for (CertificateSubject subject : subjects) {
             directory.requireRegularFiles(subject.name());

@@ -46,7 +46,7 @@ final class ClusterAdminClient {
 
     ClusterAdminClient(CommandContext context) {
         this.context = context;
-        endNanos = System.nanoTime() + context.timeout().toNanos();
+        endNanos = context.time().nanoTime() + context.timeout().toNanos();
     }
 
     /**
@@ -123,13 +123,13 @@ final class ClusterAdminClient {
                 if (!noted) {
                     context.printNotice("coordctl: The cluster can't reach the node yet; retrying.");
                 }
-                ClusterClient.sleep(RETRY_INTERVAL.toNanos());
+                ClusterClient.sleep(context.time(), RETRY_INTERVAL);
             }
         }
     }
 
     private Duration timeLeft() {
-        Duration left = Duration.ofNanos(endNanos - System.nanoTime());
+        Duration left = Duration.ofNanos(endNanos - context.time().nanoTime());
         return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
     }
 }

@@ -53,14 +53,14 @@ public final class ClusterStatus {
     /** Asks every node, each with this timeout. */
     public static ClusterStatus collect(ClusterClient cluster, Duration timeout) {
         ClusterStatus clusterStatus = new ClusterStatus();
-        long beganNanos = System.nanoTime();
+        long beganNanos = cluster.time().nanoTime();
         Collection<Endpoint> unasked = cluster.endpoints();
         while (!unasked.isEmpty()) {
             cluster.callEach(unasked, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout)
                     .forEach(clusterStatus::add);
             unasked = clusterStatus.unasked();
         }
-        clusterStatus.duration = Duration.ofNanos(System.nanoTime() - beganNanos);
+        clusterStatus.duration = cluster.time().since(beganNanos);
         return clusterStatus;
     }
 

@@ -36,7 +36,7 @@ public final class ClusterStatusCommand extends CliCommand {
     }
 
     private List<String> lines(ClusterStatus clusterStatus, QuorumStatus quorum) {
-        long now = System.currentTimeMillis();
+        long now = context.time().millis();
         List<String> lines = new ArrayList<>();
         ClusterWarnings.of(clusterStatus, quorum, now)
                 .forEach(warning -> lines.addAll(warning.lines(context.layout())));

@@ -23,7 +23,7 @@ final class OperationWatcher {
     private final CommandContext context;
     private final ClusterAdminClient admin;
     private final String unfinished;
-    private final CancellationSignal cancellation = new CancellationSignal();
+    private final CancellationSignal cancellation;
     private String lastReported = "";
     private Optional<ClusterStatus> lastStatus = Optional.empty();
     private boolean done;
@@ -35,6 +35,7 @@ final class OperationWatcher {
     /** @param unfinished what happens when this command stops waiting; the text follows "The operation" */
     OperationWatcher(CommandContext context, ClusterAdminClient admin, String unfinished) {
         this.context = context;
+        this.cancellation = new CancellationSignal(context.time());
         this.admin = admin;
         this.unfinished = unfinished;
     }
@@ -69,7 +70,7 @@ final class OperationWatcher {
      */
     ExitStatus await(Duration atMost, Function<ClusterStatus, Progress> progressOf, String otherwise) {
         context.onInterrupt(cancellation::cancel);
-        long end = System.nanoTime() + atMost.toNanos();
+        long end = context.time().nanoTime() + atMost.toNanos();
         while (true) {
             Progress progress = check(progressOf);
             done = progress.isDone();
@@ -81,7 +82,7 @@ final class OperationWatcher {
             if (done) {
                 return ExitStatus.OK;
             }
-            if (System.nanoTime() - end >= 0) {
+            if (context.time().nanoTime() - end >= 0) {
                 context.printError(otherwise);
                 return ExitStatus.FAILED;
             }

@@ -49,7 +49,7 @@ public final class ReplaceNodeCommand extends ClusterOperation {
 
     @Override
     public Integer call() {
-        long endNanos = System.nanoTime() + wait.timeout().toNanos();
+        long endNanos = context.time().nanoTime() + wait.timeout().toNanos();
         return (old.equals(replacement) ? replaceSameId(endNanos) : replaceWithNewId(endNanos)).code();
     }
 
@@ -145,7 +145,8 @@ public final class ReplaceNodeCommand extends ClusterOperation {
             }
             return new Step(done, ExitStatus.OK);
         }
-        ExitStatus end = watcher.await(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())), progressOf);
+        ExitStatus end = watcher.await(
+                Duration.ofNanos(Math.max(0, endNanos - context.time().nanoTime())), progressOf);
         return new Step(watcher.isDone(), end);
     }
 }

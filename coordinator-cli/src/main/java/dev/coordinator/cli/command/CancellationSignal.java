@@ -1,15 +1,20 @@
 package dev.coordinator.cli.command;
 
+import dev.coordinator.time.Time;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** Signal that cancels ongoing work from another thread: calls in its context are cancelled, and its pauses end. */
 public final class CancellationSignal {
 
+    private final Time time;
     private final Context.CancellableContext context = Context.current().withCancellation();
     private final CountDownLatch cancelled = new CountDownLatch(1);
+
+    public CancellationSignal(Time time) {
+        this.time = time;
+    }
 
     /** Context for the calls that this signal cancels. */
     public Context context() {
@@ -23,7 +28,7 @@ public final class CancellationSignal {
     /** Sleeps for this time, or until cancelled. Returns false if cancelled. */
     public boolean sleep(Duration pause) {
         try {
-            return !cancelled.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+            return !time.await(pause, cancelled::await);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             cancelled.countDown();

@@ -92,7 +92,7 @@ public final class CommandContext {
 
     /** Like {@link #clusterClient()}, with other endpoints and another time limit. */
     public ClusterClient clusterClient(List<Endpoint> endpoints, Duration timeout) {
-        return new ClusterClient(endpoints, timeout, resolved::channelCredentials, resolved.token());
+        return new ClusterClient(time(), endpoints, timeout, resolved::channelCredentials, resolved.token());
     }
 
     /** Sends requests with a client that is closed afterwards. */

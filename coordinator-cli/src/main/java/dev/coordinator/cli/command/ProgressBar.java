@@ -10,10 +10,11 @@ public final class ProgressBar {
     private static final int GAP = 8;
 
     private final CommandContext context;
-    private long drawnNanos = System.nanoTime();
+    private long drawnNanos;
 
     public ProgressBar(CommandContext context) {
         this.context = context;
+        drawnNanos = context.time().nanoTime();
     }
 
     /**
@@ -22,7 +23,7 @@ public final class ProgressBar {
      * @param part completed part, from 0 to 1
      */
     public void update(double part, String label) {
-        long now = System.nanoTime();
+        long now = context.time().nanoTime();
         if (now - drawnNanos >= REDRAW_NANOS && !context.json()) {
             drawnNanos = now;
             context.layout().columns().ifPresent(columns -> context.redrawLine(line(columns, part, label)));

@@ -1,10 +1,10 @@
 package dev.coordinator.cli.connection;
 
-import dev.coordinator.cli.connection.NodeConnection.PendingCall;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.time.Time;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -45,6 +45,7 @@ public final class ClusterClient implements AutoCloseable {
     /** A shorter round would probably time out, and leave the outcome of a change unknown. */
     private static final Duration MIN_ROUND = Duration.ofMillis(200);
 
+    private final Time time;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final Supplier<ChannelCredentials> credentials;
@@ -55,8 +56,8 @@ public final class ClusterClient implements AutoCloseable {
     private boolean prefersLastResponder;
 
     /** Creates a client without TLS and without a token. */
-    public ClusterClient(List<Endpoint> endpoints, Duration timeout) {
-        this(endpoints, timeout, InsecureChannelCredentials::create, Optional.empty());
+    public ClusterClient(Time time, List<Endpoint> endpoints, Duration timeout) {
+        this(time, endpoints, timeout, InsecureChannelCredentials::create, Optional.empty());
     }
 
     /**
@@ -68,6 +69,7 @@ public final class ClusterClient implements AutoCloseable {
      * @param token sent with each request; empty: none
      */
     public ClusterClient(
+            Time time,
             List<Endpoint> endpoints,
             Duration timeout,
             Supplier<ChannelCredentials> credentials,
@@ -75,6 +77,7 @@ public final class ClusterClient implements AutoCloseable {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("no endpoints");
         }
+        this.time = time;
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.credentials = credentials;
@@ -85,6 +88,11 @@ public final class ClusterClient implements AutoCloseable {
     public ClusterClient preferLastResponder() {
         prefersLastResponder = true;
         return this;
+    }
+
+    /** The time that the limits and pauses of this client follow. */
+    public Time time() {
+        return time;
     }
 
     public List<Endpoint> endpoints() {
@@ -157,6 +165,14 @@ public final class ClusterClient implements AutoCloseable {
         return results;
     }
 
+    /** Sends all these requests to one node at once, each with the time limit of this client. */
+    public <Q, A> List<CallResult<A>> callMany(Endpoint node, MethodDescriptor<Q, A> method, List<Q> requests) {
+        List<PendingCall<A>> pending = requests.stream()
+                .map(request -> connectionTo(node).call(method, request, timeout))
+                .toList();
+        return pending.stream().map(PendingCall::await).toList();
+    }
+
     /** Sends a request to this node only, and waits this long. */
     public <Q, A> CallResult<A> callNode(
             Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
@@ -201,14 +217,14 @@ public final class ClusterClient implements AutoCloseable {
     /** Tries one endpoint after another, and all again while the cluster has no leader, until one succeeds. */
     private <A> A tryEach(
             List<Endpoint> order, RequestKind requestKind, BiFunction<Endpoint, Duration, CallResult<A>> attempt) {
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        long endNanos = time.nanoTime() + timeout.toNanos();
         Map<Endpoint, FailedAttempt> attempts = new LinkedHashMap<>();
         Optional<FailedAttempt> unconfirmed = Optional.empty();
         do {
             int untried = order.size();
             for (Endpoint endpoint : order) {
                 boolean isFavoured = requestKind == RequestKind.REPEATABLE_CHANGE && untried == order.size();
-                long share = (endNanos - System.nanoTime()) / (isFavoured ? Math.min(2, untried) : untried);
+                long share = (endNanos - time.nanoTime()) / (isFavoured ? Math.min(2, untried) : untried);
                 CallResult<A> result = attempt.apply(endpoint, Duration.ofNanos(Math.max(MIN_SHARE_NANOS, share)));
                 if (result.response().isPresent()) {
                     lastResponder = Optional.of(endpoint);
@@ -237,7 +253,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Sleeps before another round. Returns false at once if that is pointless, or if there is no time for it. */
-    private static boolean sleepUntilNextRound(Collection<FailedAttempt> attempts, long endNanos) {
+    private boolean sleepUntilNextRound(Collection<FailedAttempt> attempts, long endNanos) {
         Optional<Duration> pause = attempts.stream()
                 .filter(failedAttempt -> failedAttempt.hasNoLeader() || failedAttempt.isNotLeader())
                 .map(failedAttempt -> ErrorDetails.of(failedAttempt.failure())
@@ -246,15 +262,15 @@ public final class ClusterClient implements AutoCloseable {
                         .orElse(ROUND_INTERVAL))
                 .min(Duration::compareTo);
         return pause.map(Duration::toNanos)
-                .filter(nanos -> nanos + MIN_ROUND.toNanos() < endNanos - System.nanoTime())
-                .map(ClusterClient::sleep)
+                .filter(nanos -> nanos + MIN_ROUND.toNanos() < endNanos - time.nanoTime())
+                .map(nanos -> sleep(time, Duration.ofNanos(nanos)))
                 .orElse(false);
     }
 
     /** Pauses between two requests. Returns false if the thread was interrupted. */
-    public static boolean sleep(long nanos) {
+    public static boolean sleep(Time time, Duration pause) {
         try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
+            time.sleep(pause);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -284,7 +300,8 @@ public final class ClusterClient implements AutoCloseable {
     private NodeConnection connectionTo(Endpoint endpoint) {
         return connections.computeIfAbsent(
                 endpoint,
-                absent -> new NodeConnection(absent, NodeConnection.openChannel(absent, credentials, token, group())));
+                absent -> new NodeConnection(
+                        time, absent, NodeConnection.openChannel(absent, credentials, token, group())));
     }
 
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
@@ -304,10 +321,10 @@ public final class ClusterClient implements AutoCloseable {
 
     /** A channel that is still connecting would print a stack trace if its event loop ended first. */
     private void awaitChannels() {
-        long end = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        long end = time.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try {
             for (NodeConnection connection : connections.values()) {
-                connection.channel().awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                connection.channel().awaitTermination(end - time.nanoTime(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -1,18 +1,15 @@
 package dev.coordinator.cli.connection;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.token.ClientToken;
-import io.grpc.Attributes;
+import dev.coordinator.time.Time;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -23,13 +20,13 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Connection to one endpoint: a gRPC channel, and the results of its calls. Not thread-safe. */
-record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
+record NodeConnection(Time time, Endpoint endpoint, ManagedChannel channel) {
 
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
@@ -73,56 +70,7 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
     /** Sends a request. Reconnects at once, even right after a failed attempt: the caller wants a current result. */
     <Q, A> PendingCall<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         channel.resetConnectBackoff();
-        SentTracker sentTracker = new SentTracker();
-        CallOptions options = CallOptions.DEFAULT
-                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(sentTracker);
-        return new PendingCall<>(
-                endpoint, ClientCalls.futureUnaryCall(channel.newCall(method, options), request), sentTracker);
-    }
-
-    /** Request whose result is pending. */
-    record PendingCall<A>(Endpoint endpoint, ListenableFuture<A> response, SentTracker sentTracker) {
-
-        /** Waits for the result, up to the time limit of the request. */
-        CallResult<A> await() {
-            try {
-                return CallResult.succeeded(response.get());
-            } catch (ExecutionException e) {
-                return failed(
-                        e.getCause() instanceof StatusRuntimeException rejection
-                                ? rejection // Keeps the error details.
-                                : Status.fromThrowable(e.getCause()).asRuntimeException());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                response.cancel(true);
-                return failed(Status.CANCELLED.withDescription("interrupted").asRuntimeException());
-            }
-        }
-
-        private CallResult<A> failed(StatusRuntimeException failure) {
-            return CallResult.failed(new FailedAttempt(endpoint, failure, sentTracker.mayHaveBeenSent));
-        }
-    }
-
-    /**
-     * Tracer that records whether a request may have left this machine.
-     *
-     * <p>False is certain; true is not. Set by the network thread, read after the call has ended.
-     */
-    static final class SentTracker extends ClientStreamTracer.Factory {
-
-        private volatile boolean mayHaveBeenSent;
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                @Override
-                public void streamCreated(Attributes transport, Metadata sent) {
-                    mayHaveBeenSent = true;
-                }
-            };
-        }
+        return new PendingCall<>(time, endpoint, channel, method, request, timeout);
     }
 
     /**
@@ -138,34 +86,40 @@ record NodeConnection(Endpoint endpoint, ManagedChannel channel) {
 
     /** Waits for the connection. Also returns when it has failed: the next call then reports the reason. */
     private void awaitConnection(Duration timeout) {
-        long endNanos = System.nanoTime() + timeout.toNanos();
         Context context = Context.current();
         Semaphore stateChanged = new Semaphore(0);
         Context.CancellationListener cancelled = ended -> stateChanged.release();
+        AtomicBoolean timedOut = new AtomicBoolean();
+        Future<?> timer = time.schedule(timeout, () -> {
+            timedOut.set(true);
+            stateChanged.release();
+        });
         context.addListener(cancelled, Runnable::run);
         try {
             if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                 // The network thread may execute this later. Until then, a call would get the old failure.
                 channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, stateChanged::release);
                 channel.enterIdle();
-                awaitChange(stateChanged, endNanos);
+                awaitChange(stateChanged, timedOut);
             }
             ConnectivityState state = channel.getState(true);
             while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
                 channel.notifyWhenStateChanged(state, stateChanged::release);
-                awaitChange(stateChanged, endNanos);
+                awaitChange(stateChanged, timedOut);
                 state = channel.getState(true);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw Status.CANCELLED.withCause(interrupted).asRuntimeException();
         } finally {
+            timer.cancel(false);
             context.removeListener(cancelled);
         }
     }
 
-    private static void awaitChange(Semaphore stateChanged, long endNanos) throws InterruptedException {
-        if (!stateChanged.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+    private static void awaitChange(Semaphore stateChanged, AtomicBoolean timedOut) throws InterruptedException {
+        stateChanged.acquire();
+        if (timedOut.get()) {
             throw Status.DEADLINE_EXCEEDED.asRuntimeException();
         }
         if (Context.current().isCancelled()) {

@@ -3,8 +3,10 @@ package dev.coordinator.cli.cycle;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.coordinator.cli.cycle.CycleConnection.CycleRequest;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,30 +36,32 @@ final class CycleApi {
         }
     }
 
+    private final Time time;
+    private final long startNanos;
     private final Optional<CycleIdentity> sidecar;
     private final CycleCluster cluster;
-    private final CycleClock clock;
     private final Consumer<String> reporter;
 
     /** Only tokens that the cluster accepts add an entry, apart from the one of a sidecar. */
     private final Map<CycleIdentity, CycleInstance> instances = new ConcurrentHashMap<>();
 
-    CycleApi(Optional<CycleIdentity> sidecar, CycleCluster cluster, CycleClock clock, Consumer<String> reporter) {
+    CycleApi(Time time, Optional<CycleIdentity> sidecar, CycleCluster cluster, Consumer<String> reporter) {
+        this.time = time;
+        this.startNanos = time.nanoTime();
         this.sidecar = sidecar;
         this.cluster = cluster;
-        this.clock = clock;
         this.reporter = reporter;
     }
 
     /** @throws CycleException with the error for the program */
     CycleResponse handle(CycleRequest request) {
-        long arrivedAt = clock.millis();
+        long arrivedNanos = time.nanoTime();
         return switch (request.method() + " " + request.path()) {
-            case "POST /v1/ha/election/checkin", "POST /v1/ha/checkin" -> checkIn(request, arrivedAt);
+            case "POST /v1/ha/election/checkin", "POST /v1/ha/checkin" -> checkIn(request, arrivedNanos);
             case "GET /v1/container" ->
-                CycleResponse.ofData(read(request, arrivedAt).container(), wasRead -> {});
+                CycleResponse.ofData(read(request, arrivedNanos).container(), wasRead -> {});
             case "GET /v1/container/instances" ->
-                CycleResponse.ofData(read(request, arrivedAt).instances(), wasRead -> {});
+                CycleResponse.ofData(read(request, arrivedNanos).instances(), wasRead -> {});
             default ->
                 throw new CycleException(
                         "404.uri",
@@ -66,40 +70,45 @@ final class CycleApi {
         };
     }
 
-    private CycleResponse checkIn(CycleRequest request, long arrivedAt) {
+    private CycleResponse checkIn(CycleRequest request, long arrivedNanos) {
         CycleReport report = CycleReport.parse(token(request), request.body());
         CycleInstance.RoleNotice notice = instances
                 .computeIfAbsent(
-                        identify(report.token(), arrivedAt),
-                        caller -> new CycleInstance(caller, cluster, clock, reporter))
-                .checkIn(report, arrivedAt);
+                        identify(report.token(), arrivedNanos),
+                        caller -> new CycleInstance(time, startNanos, caller, cluster, reporter))
+                .checkIn(report, arrivedNanos);
         JsonObject data = new JsonObject();
-        data.addProperty("time", clock.wall().toString());
+        data.addProperty("time", wallTime().toString());
         data.addProperty("primary_instance_id", notice.primary().orElse(null));
         return CycleResponse.ofData(data, notice.onEnd());
     }
 
-    private ContainerView read(CycleRequest request, long arrivedAt) {
+    private ContainerView read(CycleRequest request, long arrivedNanos) {
         String token = token(request);
-        CycleIdentity caller = identify(token, arrivedAt);
+        CycleIdentity caller = identify(token, arrivedNanos);
         String name = request.containerId().orElse(caller.pool());
-        Optional<Pool> pool = clock.retry(arrivedAt, () -> cluster.pool(token, name));
+        Optional<Pool> pool = CycleWaits.retry(time, arrivedNanos, () -> cluster.pool(token, name));
         boolean isOwn = name.equals(caller.pool());
         if (pool.isEmpty() && !isOwn) {
             throw new CycleException("404.container", "there is no pool " + name);
         }
-        List<Instance> members = clock.retry(arrivedAt, () -> cluster.instances(token, name));
+        List<Instance> members = CycleWaits.retry(time, arrivedNanos, () -> cluster.instances(token, name));
         CycleInstance own = instances.get(caller);
         return new ContainerView(
                 pool.orElse(Pool.newBuilder().setName(name).build()),
                 members,
                 isOwn ? Optional.of(caller) : Optional.empty(),
                 own != null && own.isPrimary(),
-                clock.wall());
+                wallTime());
     }
 
-    private CycleIdentity identify(String token, long arrivedAt) {
-        return sidecar.orElseGet(() -> clock.retry(arrivedAt, () -> cluster.identify(token)));
+    private CycleIdentity identify(String token, long arrivedNanos) {
+        return sidecar.orElseGet(() -> CycleWaits.retry(time, arrivedNanos, () -> cluster.identify(token)));
+    }
+
+    /** Responses state times in whole milliseconds. */
+    private Instant wallTime() {
+        return Instant.ofEpochMilli(time.millis());
     }
 
     private static String token(CycleRequest request) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cycle;
 
 import com.google.gson.JsonObject;
+import dev.coordinator.time.Time;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -38,7 +40,7 @@ final class CycleConnection {
     private static final boolean RESETS_IF_UNREAD = "Linux".equals(System.getProperty("os.name"));
 
     /** Time for a peer that has shut down its output to close the socket too. */
-    private static final long CLOSING_MILLIS = 100;
+    private static final Duration CLOSING = Duration.ofMillis(100);
 
     /**
      * Request of a program.
@@ -54,9 +56,11 @@ final class CycleConnection {
         }
     }
 
+    private final Time time;
     private final SocketChannel channel;
 
-    CycleConnection(SocketChannel channel) {
+    CycleConnection(Time time, SocketChannel channel) {
+        this.time = time;
         this.channel = channel;
     }
 
@@ -149,7 +153,7 @@ final class CycleConnection {
     }
 
     private boolean isNotReset() {
-        CycleClock.SYSTEM.sleep(CLOSING_MILLIS);
+        CycleWaits.sleep(time, CLOSING);
         try {
             return channel.read(ByteBuffer.allocate(1)) < 0;
         } catch (IOException reset) {

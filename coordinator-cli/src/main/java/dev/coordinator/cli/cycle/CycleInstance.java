@@ -1,15 +1,14 @@
 package dev.coordinator.cli.cycle;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -66,9 +65,10 @@ final class CycleInstance {
      */
     record RoleNotice(Optional<String> primary, Consumer<BooleanSupplier> onEnd) {}
 
+    private final Time time;
+    private final long startNanos;
     private final CycleIdentity identity;
     private final CycleCluster cluster;
-    private final CycleClock clock;
     private final Consumer<String> reporter;
     private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -114,12 +114,14 @@ final class CycleInstance {
     private volatile long primaryUntil;
     private volatile long dueAt = NEVER;
 
-    CycleInstance(CycleIdentity identity, CycleCluster cluster, CycleClock clock, Consumer<String> reporter) {
+    /** @param startNanos when the adapter started; no request has arrived earlier */
+    CycleInstance(Time time, long startNanos, CycleIdentity identity, CycleCluster cluster, Consumer<String> reporter) {
+        this.time = time;
+        this.startNanos = startNanos;
         this.identity = identity;
         this.cluster = cluster;
-        this.clock = clock;
         this.reporter = reporter;
-        this.acceptedAt = clock.millis();
+        this.acceptedAt = nowMillis();
     }
 
     /**
@@ -127,25 +129,26 @@ final class CycleInstance {
      *
      * @throws CycleException if it fails; the program then keeps its role
      */
-    RoleNotice checkIn(CycleReport report, long arrivedAt) {
-        if (!Uninterruptibles.tryLockUninterruptibly(lock, Duration.ofMillis(CycleClock.RETRY_FOR_MILLIS))) {
+    RoleNotice checkIn(CycleReport report, long arrivedNanos) {
+        long arrivedAt = millisAt(arrivedNanos);
+        if (!time.awaitUninterruptibly(CycleWaits.RETRY_FOR, lock::tryLock)) {
             throw CycleException.notReady("an earlier check-in of this instance still waits for the cluster");
         }
         try {
-            clock.retry(arrivedAt, () -> checkInFor(report));
+            CycleWaits.retry(time, arrivedNanos, () -> checkInFor(report));
             accepted = report;
             acceptedAt = arrivedAt;
             retryAt = 0;
             isReportedSilent = false;
-            return latest.getRole() == Role.ROLE_PRIMARY ? name() : deny(clock.millis() - arrivedAt <= PROMPT_MILLIS);
+            return latest.getRole() == Role.ROLE_PRIMARY ? name() : deny(nowMillis() - arrivedAt <= PROMPT_MILLIS);
         } finally {
             unlock();
         }
     }
 
     private CheckInResponse checkInFor(CycleReport report) {
-        long sentAt = clock.millis();
-        Instant sentWall = clock.wall();
+        long sentAt = nowMillis();
+        long sentWallMillis = time.millis();
         CheckInResponse response = send(report, true);
         if (response.getReason() == RoleReason.ROLE_REASON_PROVE_INCARNATION) {
             throw CycleException.notReady("another agent checks in as " + identity.instanceId());
@@ -156,9 +159,7 @@ final class CycleInstance {
             throw CycleException.notReady("the run of " + identity.instanceId() + " has ended; retry to join again");
         }
         // The monotonic clock stops while the machine is suspended.
-        long tookMillis = Math.max(
-                clock.millis() - sentAt,
-                Duration.between(sentWall, clock.wall()).toMillis());
+        long tookMillis = Math.max(nowMillis() - sentAt, time.millis() - sentWallMillis);
         if (response.getRole() == Role.ROLE_PRIMARY && tookMillis > tenth(response.getLeaseValidMs())) {
             throw CycleException.notReady("the cluster needed " + DurationText.rough(tookMillis)
                     + " to renew the lease; the program could work beyond its end");
@@ -176,13 +177,13 @@ final class CycleInstance {
                     .noneMatch(other -> other.getInstanceId().equals(identity.instanceId()) && other.getLive());
         } catch (CycleException unknown) {
             // Without the permission to read, it returns when a live twin would have become primary.
-            return unknown.isDenial() && clock.millis() - neededSince > ASSUMED_TTL_MILLIS;
+            return unknown.isDenial() && nowMillis() - neededSince > ASSUMED_TTL_MILLIS;
         }
     }
 
     private RoleNotice name() {
         namedEpoch = latest.getEpoch();
-        namedAt = clock.millis();
+        namedAt = nowMillis();
         namedValidMillis = latest.getLeaseValidMs();
         namedTtlMillis = ttlMillis;
         primaryUntil = namedAt + namedValidMillis - tenth(namedValidMillis);
@@ -193,7 +194,7 @@ final class CycleInstance {
         long validUntil = namedAt + namedValidMillis;
         return new RoleNotice(Optional.of(identity.instanceId()), wasRead -> {
             // The test takes a moment. An early end is that of the program, which then reads no more.
-            if (clock.millis() - sentAt > PROMPT_MILLIS && !wasRead.getAsBoolean()) {
+            if (nowMillis() - sentAt > PROMPT_MILLIS && !wasRead.getAsBoolean()) {
                 readableUntil.accumulateAndGet(validUntil, Math::max);
             }
             unreadNamings.decrementAndGet();
@@ -202,7 +203,7 @@ final class CycleInstance {
 
     /** The response proves a stop only if no response that names the program can be read after it. */
     private RoleNotice deny(boolean isPrompt) {
-        boolean canProveStop = isPrompt && unreadNamings.get() == 0 && clock.millis() >= readableUntil.get();
+        boolean canProveStop = isPrompt && unreadNamings.get() == 0 && nowMillis() >= readableUntil.get();
         long namingsBefore = namings;
         Optional<String> other = Optional.of(latest.getPrimary().getInstanceId())
                 .filter(id -> !id.isEmpty() && !id.equals(identity.instanceId()));
@@ -217,7 +218,7 @@ final class CycleInstance {
         lock.lock();
         try {
             if (namings == namingsBefore) {
-                stoppedAt = Math.min(stoppedAt, clock.millis() + Math.min(MAX_STOP_MILLIS, tenth(namedValidMillis)));
+                stoppedAt = Math.min(stoppedAt, nowMillis() + Math.min(MAX_STOP_MILLIS, tenth(namedValidMillis)));
             }
         } finally {
             unlock();
@@ -239,7 +240,7 @@ final class CycleInstance {
     }
 
     private CheckInResponse send(CycleReport report, boolean isPresent) {
-        long now = clock.millis();
+        long now = nowMillis();
         boolean electable = report.electable() && isPresent;
         CheckInRequest.Builder request = CheckInRequest.newBuilder()
                 .setPool(identity.pool())
@@ -264,10 +265,10 @@ final class CycleInstance {
         latest = response;
         if (response.getRole() != Role.ROLE_SUPERSEDED
                 || !response.getPrimary().getInstanceId().isEmpty()) {
-            neededSince = clock.millis();
+            neededSince = nowMillis();
         }
         nonce = response.getNonce();
-        nextCheckInAt = clock.millis() + response.getNextCheckInMs();
+        nextCheckInAt = nowMillis() + response.getNextCheckInMs();
         if (response.getRole() != Role.ROLE_PRIMARY || response.getEpoch() != namedEpoch) {
             primaryUntil = 0;
         }
@@ -292,7 +293,7 @@ final class CycleInstance {
 
     /** Whether {@link #runDue} has work. Never blocks. */
     boolean isDue() {
-        return clock.millis() >= dueAt && !lock.isLocked();
+        return nowMillis() >= dueAt && !lock.isLocked();
     }
 
     /** Makes the calls that are due between the program's requests. */
@@ -302,9 +303,9 @@ final class CycleInstance {
         }
         try {
             CycleReport report = accepted;
-            if (report != null && clock.millis() >= ownCheckInAt()) {
+            if (report != null && nowMillis() >= ownCheckInAt()) {
                 checkInAlone(report);
-            } else if (report != null && clock.millis() >= settingsAt()) {
+            } else if (report != null && nowMillis() >= settingsAt()) {
                 readSettings(report);
             }
         } finally {
@@ -313,17 +314,17 @@ final class CycleInstance {
     }
 
     private void checkInAlone(CycleReport report) {
-        boolean isPresent = clock.millis() < silentAt();
+        boolean isPresent = nowMillis() < silentAt();
         try {
             send(report, isPresent);
             isReportedSilent = !isPresent;
         } catch (CycleException failure) {
-            retryAt = failure.isDenial() ? NEVER : clock.millis() + RETRY_MILLIS;
+            retryAt = failure.isDenial() ? NEVER : nowMillis() + RETRY_MILLIS;
         }
     }
 
     private void readSettings(CycleReport report) {
-        settingsDueAt = clock.millis() + SETTINGS_MILLIS;
+        settingsDueAt = nowMillis() + SETTINGS_MILLIS;
         try {
             long read = cluster.pool(report.token(), identity.pool())
                     .map(pool -> pool.getSettings().getLeaseTtlMs())
@@ -336,19 +337,28 @@ final class CycleInstance {
             namedTtlMillis = Math.max(namedTtlMillis, read);
         } catch (CycleException failure) {
             if (failure.isDenial()) {
-                settingsDueAt = clock.millis() + DENIED_SETTINGS_MILLIS;
+                settingsDueAt = nowMillis() + DENIED_SETTINGS_MILLIS;
             }
         }
     }
 
     /** Whether the latest response has named the program, and the lease is still valid. Never blocks. */
     boolean isPrimary() {
-        return clock.millis() < primaryUntil;
+        return nowMillis() < primaryUntil;
     }
 
     /** Whether the program has been silent for so long that this object can be dropped, as by a restart. */
     boolean isForgotten() {
-        return clock.millis() - acceptedAt > Math.max(FORGET_AFTER_MILLIS, 2 * ttlMillis);
+        return nowMillis() - acceptedAt > Math.max(FORGET_AFTER_MILLIS, 2 * ttlMillis);
+    }
+
+    /** Monotonic time since the start of the adapter. It is never negative, so 0 in a field is always past. */
+    private long nowMillis() {
+        return millisAt(time.nanoTime());
+    }
+
+    private long millisAt(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos - startNanos);
     }
 
     private void unlock() {

@@ -5,15 +5,17 @@ import dev.coordinator.cli.cycle.CycleApi.CycleResponse;
 import dev.coordinator.cli.cycle.CycleConnection.CycleRequest;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
+import dev.coordinator.time.Time;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,6 +31,7 @@ public final class CycleServer implements AutoCloseable {
     /** For sending a request, and for reading a response. */
     private static final long PEER_TIMEOUT_SECONDS = 5;
 
+    private final Time time;
     private final CycleApi api;
     private final ServerSocketChannel listener;
     private final UnixSocketFile file;
@@ -42,14 +45,16 @@ public final class CycleServer implements AutoCloseable {
     /** Apart from the requests, so that idle connections don't delay a release. Has one thread per busy instance. */
     private final ThreadPoolExecutor ownCalls = pool(Integer.MAX_VALUE);
 
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
+    private final ScheduledExecutorService timer;
 
-    private CycleServer(CycleApi api, ServerSocketChannel listener, UnixSocketFile file, Consumer<String> reporter) {
+    private CycleServer(
+            Time time, CycleApi api, ServerSocketChannel listener, UnixSocketFile file, Consumer<String> reporter) {
+        this.time = time;
         this.api = api;
         this.listener = listener;
         this.file = file;
         this.reporter = reporter;
-        timer.setRemoveOnCancelPolicy(true);
+        this.timer = time.newScheduler(threads);
     }
 
     /**
@@ -58,20 +63,21 @@ public final class CycleServer implements AutoCloseable {
      * @param reporter receives messages for the operator
      * @throws IOException if the socket can't be opened; the message says why
      */
-    public static CycleServer start(CycleSettings settings, NodeCalls node, Consumer<String> reporter)
+    public static CycleServer start(Time time, CycleSettings settings, NodeCalls node, Consumer<String> reporter)
             throws IOException {
-        CycleApi api = new CycleApi(settings.sidecar(), new GrpcCycleCluster(node), CycleClock.SYSTEM, reporter);
+        CycleApi api = new CycleApi(time, settings.sidecar(), new GrpcCycleCluster(node), reporter);
         try {
-            return start(settings.socket(), api, reporter);
+            return start(time, settings.socket(), api, reporter);
         } catch (IOException e) {
             throw new IOException("can't listen for Cycle's API on " + settings.socket() + ": " + e.getMessage(), e);
         }
     }
 
-    static CycleServer start(UnixListenAddress address, CycleApi api, Consumer<String> reporter) throws IOException {
+    static CycleServer start(Time time, UnixListenAddress address, CycleApi api, Consumer<String> reporter)
+            throws IOException {
         UnixSocketFile file = UnixSocketFile.prepare(address);
         CycleServer server =
-                new CycleServer(api, ServerSocketChannel.open(StandardProtocolFamily.UNIX), file, reporter);
+                new CycleServer(time, api, ServerSocketChannel.open(StandardProtocolFamily.UNIX), file, reporter);
         try {
             server.listener.bind(UnixDomainSocketAddress.of(file.bindPath()), MAX_CONNECTIONS);
             file.publish();
@@ -104,14 +110,14 @@ public final class CycleServer implements AutoCloseable {
                     closeQuietly(channel);
                 }
             } catch (IOException closedOrOutOfFiles) {
-                CycleClock.SYSTEM.sleep(TICK_MILLIS);
+                CycleWaits.sleep(time, Duration.ofMillis(TICK_MILLIS));
             }
         }
     }
 
     private void serve(SocketChannel channel) {
         try (channel) {
-            CycleConnection connection = new CycleConnection(channel);
+            CycleConnection connection = new CycleConnection(time, channel);
             CycleResponse response = handle(connection, channel);
             Future<?> timeout = closeLater(channel);
             response.onEnd().accept(connection.respond(response.status(), response.body()));

@@ -55,7 +55,8 @@ final class ClockRateProbe {
         Optional<TimedStatus> first = readTime().flatMap(warm -> readTime());
         Optional<TimedStatus> last = first;
         while (last.isPresent() && last.get().beforeNanos - endNanos < 0) {
-            if (!ClusterClient.sleep(Math.min(endNanos - System.nanoTime(), READ_INTERVAL.toNanos()))) {
+            long pauseNanos = Math.min(endNanos - cluster.time().nanoTime(), READ_INTERVAL.toNanos());
+            if (!ClusterClient.sleep(cluster.time(), Duration.ofNanos(pauseNanos))) {
                 return Optional.empty();
             }
             long before = last.get().beforeNanos;
@@ -66,7 +67,7 @@ final class ClockRateProbe {
 
     /** The entry gets its time stamp after {@code beforeNanos}, and is applied before {@code afterNanos}. */
     private Optional<TimedStatus> readTime() {
-        long before = System.nanoTime();
+        long before = cluster.time().nanoTime();
         CallResult<?> barrier = callLeader(
                 PoolServiceGrpc.getListPoolsMethod(),
                 ListPoolsRequest.newBuilder()
@@ -77,7 +78,7 @@ final class ClockRateProbe {
                 callLeader(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         return barrier.response()
                 .flatMap(applied -> statusResult.response())
-                .map(status -> new TimedStatus(status, before, System.nanoTime()));
+                .map(status -> new TimedStatus(status, before, cluster.time().nanoTime()));
     }
 
     private <Q, A> CallResult<A> callLeader(MethodDescriptor<Q, A> method, Q request) {

@@ -8,9 +8,9 @@ import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.ListPoolsResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,20 +44,21 @@ public final class ClusterInspector {
      * @param origin where the endpoints are configured, for messages
      */
     public InspectionData inspect(String version, String origin) {
+        Time time = cluster.time();
         ClusterStatus first = ClusterStatus.collect(cluster);
-        long began = System.nanoTime();
+        long began = time.nanoTime();
         PoolReadResult pools = readPools(first);
-        long end = first.endpointsByNode().isEmpty() ? began : System.nanoTime() + span.toNanos();
+        long end = first.endpointsByNode().isEmpty() ? began : time.nanoTime() + span.toNanos();
         // These are not the first requests of their kind, so the responses are quick.
         Optional<ClockRateMeasurement> clock = Optional.ofNullable(
                         first.endpointsByNode().get(first.leaderId()))
                 .flatMap(leader -> new ClockRateProbe(cluster, leader).measureUntil(end));
-        ClusterClient.sleep(end - System.nanoTime());
-        Duration between = Duration.ofNanos(System.nanoTime() - began);
+        ClusterClient.sleep(time, Duration.ofNanos(end - time.nanoTime()));
+        Duration between = time.since(began);
         ClusterStatus second = ClusterStatus.collect(cluster);
         List<NodeView> nodes = second.nodes();
         return new InspectionData(
-                Instant.now(), version, origin, first.nodes(), nodes, second.duration(), between, clock, pools);
+                time.instant(), version, origin, first.nodes(), nodes, second.duration(), between, clock, pools);
     }
 
     private PoolReadResult readPools(ClusterStatus status) {

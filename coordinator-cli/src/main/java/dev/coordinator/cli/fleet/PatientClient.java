@@ -71,8 +71,8 @@ final class PatientClient {
     }
 
     private <A> A call(Function<ClusterClient, A> request) {
-        long endNanos =
-                System.nanoTime() + cluster.timeout().multipliedBy(TIMEOUTS).toNanos();
+        long endNanos = cluster.time().nanoTime()
+                + cluster.timeout().multipliedBy(TIMEOUTS).toNanos();
         while (true) {
             try {
                 return request.apply(cluster);
@@ -80,7 +80,7 @@ final class PatientClient {
                 Optional<Duration> pause = failure instanceof StatusRuntimeException rejection
                         ? ErrorDetails.of(rejection).retryAfter()
                         : Optional.of(Duration.ZERO);
-                if (pause.isEmpty() || System.nanoTime() - endNanos >= 0) {
+                if (pause.isEmpty() || cluster.time().nanoTime() - endNanos >= 0) {
                     throw failure;
                 }
                 sleep(Comparators.max(pause.get(), RETRY_PAUSE));

@@ -38,12 +38,13 @@ final class PoolWorkers {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
 
     private final CommandContext context;
-    private final CancellationSignal stop = new CancellationSignal();
+    private final CancellationSignal stop;
     private List<Endpoint> endpoints;
 
     PoolWorkers(CommandContext context) {
         context.validateOutputFormat();
         this.context = context;
+        this.stop = new CancellationSignal(context.time());
         this.endpoints = context.endpoints();
     }
 

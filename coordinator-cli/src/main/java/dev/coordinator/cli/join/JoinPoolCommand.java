@@ -52,7 +52,7 @@ public final class JoinPoolCommand extends CliCommand {
     public Integer call() {
         Member member = options.member(pool, instance);
         context.validateOutputFormat();
-        CancellationSignal shutdown = new CancellationSignal();
+        CancellationSignal shutdown = new CancellationSignal(context.time());
         context.onInterrupt(shutdown::cancel, MAX_SHUTDOWN_TIME);
         Consumer<MembershipEvent> printer = event -> {
             if (!print(member, event)) {
@@ -73,14 +73,14 @@ public final class JoinPoolCommand extends CliCommand {
     }
 
     private boolean print(Member member, MembershipEvent event) {
-        ZonedDateTime now = ZonedDateTime.now(context.zone());
+        ZonedDateTime now = context.time().instant().atZone(context.zone());
         return context.printEvent(
                 () -> event.json(member, now.toInstant()),
                 () -> context.print(String.join("\n", event.lines(now, context.layout()))));
     }
 
     private void follow(Membership membership, MembershipEventTracker tracker, CancellationSignal shutdown) {
-        long noteAt = System.nanoTime() + context.timeout().toNanos();
+        long noteAt = context.time().nanoTime() + context.timeout().toNanos();
         boolean noted = false;
         while (!tracker.isSuperseded() && shutdown.sleep(POLL_INTERVAL)) {
             if (tracker.rejection().isPresent()) {
@@ -90,7 +90,7 @@ public final class JoinPoolCommand extends CliCommand {
             if (membership.status().role() == MemberRole.CLOSED) {
                 throw new IllegalStateException("the client library closed the membership");
             }
-            if (!noted && !tracker.hasEverResponded() && System.nanoTime() - noteAt >= 0) {
+            if (!noted && !tracker.hasEverResponded() && context.time().nanoTime() - noteAt >= 0) {
                 noted = true;
                 MemberOptions.printNoResponseHint(context);
             }

@@ -20,8 +20,7 @@ import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import picocli.CommandLine.Option;
 
 /**
@@ -75,7 +74,7 @@ final class PrimaryMove {
 
     /** The current position in the stream of changes. */
     private String currentCursor() {
-        CancellationSignal cancellation = new CancellationSignal();
+        CancellationSignal cancellation = new CancellationSignal(context.time());
         try {
             ResumableWatch watch = newWatch(cancellation, "");
             watch.run(message -> !message.hasSynced());
@@ -95,11 +94,11 @@ final class PrimaryMove {
     }
 
     private ExitStatus follow(String cursor, MoveProgress progress, Duration expected) {
-        CancellationSignal cancellation = new CancellationSignal();
+        CancellationSignal cancellation = new CancellationSignal(context.time());
         context.onInterrupt(cancellation::cancel);
         schedule(expected, () -> warnOfDelay(expected, cancellation));
         Duration timeout = expected.plus(RETRY_FOR);
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        long endNanos = context.time().nanoTime() + timeout.toNanos();
         schedule(timeout, cancellation::cancel);
         try {
             newWatch(cancellation, cursor).resumed().run(message -> {
@@ -108,7 +107,7 @@ final class PrimaryMove {
             });
             if (!progress.isDone()) {
                 printContinuationHint(progress);
-                return System.nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
+                return context.time().nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
             context.printUnlessJson(progress.summary(pool));
             return progress.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
@@ -120,8 +119,13 @@ final class PrimaryMove {
         }
     }
 
-    private static void schedule(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
+    /** The task runs on a thread of its own, because it may block on the output. */
+    private void schedule(Duration delay, Runnable task) {
+        Future<?> unused = context.time().schedule(delay, () -> {
+            Thread thread = new Thread(task, "coordctl-move");
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 
     /** Only a warning, because cluster time stops while there is no leader. */

@@ -153,7 +153,7 @@ public final class SwitchoverCommand extends PoolOperation {
 
     /** Parses the time and checks it by this machine's clock. The cluster checks it again by its own. */
     private Instant parseTime(String text) {
-        Instant now = Instant.now();
+        Instant now = context.time().instant();
         Instant at;
         try {
             at = ParsedTime.future(text, now, context.zone());
@@ -181,7 +181,8 @@ public final class SwitchoverCommand extends PoolOperation {
                         .setComment(requester.comment())
                         .build());
         context.printResult(response, () -> {
-            long remainingMillis = Duration.between(Instant.now(), at).toMillis();
+            long remainingMillis =
+                    Duration.between(context.time().instant(), at).toMillis();
             context.printWrapped("A switchover" + targetText(to) + " is scheduled for "
                     + Formats.timestamp(time, context.zone()) + ", in " + DurationText.atMost(remainingMillis) + ".");
             context.printNotice("To cancel it: coordctl switchover " + pool + " --cancel");

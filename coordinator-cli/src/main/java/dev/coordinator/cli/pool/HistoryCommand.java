@@ -121,7 +121,7 @@ public final class HistoryCommand extends CliCommand {
             return Instant.MIN;
         }
         try {
-            return ParsedTime.past(since, Instant.now(), context.zone());
+            return ParsedTime.past(since, context.time().instant(), context.zone());
         } catch (IllegalArgumentException e) {
             throw new UsageException("--since: " + e.getMessage() + ".");
         }

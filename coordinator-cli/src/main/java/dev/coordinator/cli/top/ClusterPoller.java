@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -48,7 +47,6 @@ final class ClusterPoller {
     private final Duration timeout;
     private final String prefix;
     private final int maxPools;
-    private final Supplier<TimePoint> clock;
     private final Map<String, String> nodesByAddress = new HashMap<>();
     private String lastSource = "";
     private TimePoint requestedAt;
@@ -60,13 +58,12 @@ final class ClusterPoller {
      * @param prefix prefix of the pools' names
      * @param maxPools maximum number of pools
      */
-    ClusterPoller(ClusterClient cluster, Duration timeout, String prefix, int maxPools, Supplier<TimePoint> clock) {
+    ClusterPoller(ClusterClient cluster, Duration timeout, String prefix, int maxPools) {
         this.cluster = cluster;
         this.timeout = timeout;
         this.prefix = prefix;
         this.maxPools = maxPools;
-        this.clock = clock;
-        this.requestedAt = clock.get();
+        this.requestedAt = TimePoint.now(cluster.time());
     }
 
     ClusterSnapshot poll(ClusterSnapshot before, String opened) {
@@ -114,7 +111,7 @@ final class ClusterPoller {
                 .sorted(Comparator.comparing(node -> !node.equals(lastSource)))
                 .limit(quorum.hasQuorum() ? Long.MAX_VALUE : 1)
                 .toList();
-        return new FallbackReader(cluster, status, nodes, timeout, () -> requestedAt = clock.get());
+        return new FallbackReader(cluster, status, nodes, timeout, () -> requestedAt = TimePoint.now(cluster.time()));
     }
 
     private DataSource recordSource(NodeRead<?> read) {

@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.pool.PoolText;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.NodeRole;
@@ -207,8 +208,8 @@ record ClusterSnapshot(
      */
     record TimePoint(long millis, Instant wallTime) {
 
-        static TimePoint now() {
-            return new TimePoint(System.nanoTime() / 1_000_000, Instant.now());
+        static TimePoint now(Time time) {
+            return new TimePoint(time.nanoTime() / 1_000_000, time.instant());
         }
 
         /** Never negative. */

@@ -7,12 +7,12 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,18 +65,14 @@ public final class TopCommand extends CliCommand {
         ViewState view = ViewState.first(order());
         check();
         try (ClusterClient cluster = context.clusterClient();
-                PollingThread polling = new PollingThread(newPoller(cluster), interval);
+                PollingThread polling = new PollingThread(context.time(), newPoller(cluster), interval);
                 TerminalScreen screen = JLineScreen.open(context.coloursWanted())) {
             context.interrupts().onInterrupt(screen::close);
             polling.start();
-            new TopLoop(
-                            screen,
-                            new ScreenRenderer(context.zone()),
-                            opened -> {
-                                polling.select(opened);
-                                return polling.snapshot();
-                            },
-                            TimePoint::now)
+            new TopLoop(context.time(), screen, new ScreenRenderer(context.zone()), opened -> {
+                        polling.select(opened);
+                        return polling.snapshot();
+                    })
                     .run(view);
         }
         return 0;
@@ -84,7 +80,7 @@ public final class TopCommand extends CliCommand {
 
     private ClusterPoller newPoller(ClusterClient cluster) {
         Duration timeout = cluster.timeout().compareTo(TIMEOUT) < 0 ? cluster.timeout() : TIMEOUT;
-        return new ClusterPoller(cluster, timeout, prefix, limit, TimePoint::now);
+        return new ClusterPoller(cluster, timeout, prefix, limit);
     }
 
     private SortOrder order() {
@@ -124,6 +120,7 @@ public final class TopCommand extends CliCommand {
         private static final int PAUSE_FACTOR = 4;
         private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+        private final Time time;
         private final ClusterPoller poller;
         private final Duration interval;
         private final Semaphore wake = new Semaphore(0);
@@ -133,10 +130,11 @@ public final class TopCommand extends CliCommand {
         private volatile boolean closed;
         private volatile Optional<RuntimeException> pollingError = Optional.empty();
 
-        PollingThread(ClusterPoller poller, Duration interval) {
+        PollingThread(Time time, ClusterPoller poller, Duration interval) {
+            this.time = time;
             this.poller = poller;
             this.interval = interval;
-            this.snapshot = ClusterSnapshot.none(TimePoint.now());
+            this.snapshot = ClusterSnapshot.none(TimePoint.now(time));
             thread.setDaemon(true);
         }
 
@@ -162,12 +160,11 @@ public final class TopCommand extends CliCommand {
         private void run() {
             try {
                 while (!closed) {
-                    long began = System.nanoTime();
+                    long began = time.nanoTime();
                     snapshot = poller.poll(snapshot, opened);
-                    long took = System.nanoTime() - began;
-                    boolean woken = wake.tryAcquire(
-                            Math.max(interval.toNanos() - took, took * PAUSE_FACTOR), TimeUnit.NANOSECONDS);
-                    if (woken) {
+                    long took = time.nanoTime() - began;
+                    long pauseNanos = Math.max(interval.toNanos() - took, took * PAUSE_FACTOR);
+                    if (time.await(Duration.ofNanos(pauseNanos), wake::tryAcquire)) {
                         wake.drainPermits();
                     }
                 }

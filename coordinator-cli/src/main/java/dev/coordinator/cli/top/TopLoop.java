@@ -4,11 +4,11 @@ import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
 import dev.coordinator.cli.top.ScreenRenderer.Frame;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Main loop: draws the latest snapshot and handles keys until the user quits. */
 final class TopLoop {
@@ -22,18 +22,18 @@ final class TopLoop {
     private final TerminalScreen screen;
     private final ScreenRenderer renderer;
     private final Function<String, ClusterSnapshot> clusterSnapshots;
-    private final Supplier<TimePoint> clock;
+    private final Time time;
 
     /** @param clusterSnapshots returns the latest snapshot for the open pool, or for the list if the name is empty */
     TopLoop(
+            Time time,
             TerminalScreen screen,
             ScreenRenderer renderer,
-            Function<String, ClusterSnapshot> clusterSnapshots,
-            Supplier<TimePoint> clock) {
+            Function<String, ClusterSnapshot> clusterSnapshots) {
         this.screen = screen;
         this.renderer = renderer;
         this.clusterSnapshots = clusterSnapshots;
-        this.clock = clock;
+        this.time = time;
     }
 
     void run(ViewState first) {
@@ -41,7 +41,7 @@ final class TopLoop {
         while (!view.isDone()) {
             ClusterSnapshot snapshot = clusterSnapshots.apply(view.opened());
             ScreenSize size = screen.size();
-            TimePoint now = clock.get();
+            TimePoint now = TimePoint.now(time);
             Frame frame = renderer.render(snapshot, view, now, size);
             screen.show(frame.lines());
             view = afterKey(view, snapshot, size, now, frame);
@@ -55,7 +55,7 @@ final class TopLoop {
             if (key.isPresent()) {
                 return KeyBindings.handle(view, key.get(), frame.poolNames(), frame.pageSize(), frame.totalLines());
             }
-            boolean isOld = clock.get().millisSince(now) >= REDRAW_MILLIS;
+            boolean isOld = TimePoint.now(time).millisSince(now) >= REDRAW_MILLIS;
             if (isOld || !drawn.equals(clusterSnapshots.apply(view.opened())) || !size.equals(screen.size())) {
                 return view;
             }

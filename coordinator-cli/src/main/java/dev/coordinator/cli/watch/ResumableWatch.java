@@ -92,7 +92,7 @@ public final class ResumableWatch {
     }
 
     private void followEndpoints(Predicate<WatchResponse> receiver) {
-        silentSinceNanos = System.nanoTime();
+        silentSinceNanos = cluster.time().nanoTime();
         for (int turn = 0; !cancellation.isCancelled(); turn++) {
             Endpoint endpoint = endpoints.get(turn % endpoints.size());
             try {
@@ -119,7 +119,7 @@ public final class ResumableWatch {
                 endpoint,
                 PoolServiceGrpc.getWatchMethod(),
                 request.toBuilder().setCursor(cursor).build());
-        long openedNanos = System.nanoTime();
+        long openedNanos = cluster.time().nanoTime();
         try {
             while (messages.hasNext()) {
                 WatchResponse message = messages.next();
@@ -142,7 +142,7 @@ public final class ResumableWatch {
     }
 
     private void streamEnded(long openedNanos) {
-        if (!cursor.isEmpty() && System.nanoTime() - openedNanos >= ACCEPTED_AFTER.toNanos()) {
+        if (!cursor.isEmpty() && cluster.time().nanoTime() - openedNanos >= ACCEPTED_AFTER.toNanos()) {
             responseReceived();
         }
     }
@@ -151,7 +151,7 @@ public final class ResumableWatch {
         everResponded = true;
         round.clear();
         backoff = MIN_BACKOFF;
-        silentSinceNanos = System.nanoTime();
+        silentSinceNanos = cluster.time().nanoTime();
     }
 
     private void streamFailed(Endpoint endpoint, StatusRuntimeException failure) {
@@ -169,7 +169,7 @@ public final class ResumableWatch {
         if (round.size() < endpoints.size()) {
             return;
         }
-        if (!everResponded || System.nanoTime() - silentSinceNanos >= retryFor.toNanos()) {
+        if (!everResponded || cluster.time().nanoTime() - silentSinceNanos >= retryFor.toNanos()) {
             throw new ClusterUnavailableException(round);
         }
         cancellation.sleep(backoff);

@@ -58,7 +58,7 @@ public final class WatchCommand extends CliCommand {
             throw new UsageException("Give either a pool or --prefix, not both.");
         }
         WatchLine line = new WatchLine(context.layout(), context.zone());
-        CancellationSignal cancellation = new CancellationSignal();
+        CancellationSignal cancellation = new CancellationSignal(context.time());
         try (ClusterClient cluster = context.clusterClient()) {
             ResumableWatch watch = new ResumableWatch(cluster, request(), retryFor, cancellation, this::note);
             context.onInterrupt(cancellation::cancel);

@@ -13,6 +13,8 @@ import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.GetPoolResponse;
@@ -26,6 +28,8 @@ import dev.coordinator.v1.SessionResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
@@ -59,9 +63,11 @@ final class AgentTest {
     @TempDir
     private Path directory;
 
+    private final ManualTime time = new ManualTime();
     private final List<AutoCloseable> open = new ArrayList<>();
     private final List<String> messages = new CopyOnWriteArrayList<>();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final HttpClient http =
+            HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
 
     @AfterEach
     void close() throws Exception {
@@ -196,6 +202,22 @@ final class AgentTest {
     }
 
     @Test
+    void aNodeThatDoesNotAcceptTheConnectionIsSkippedAfterItsPartOfTheTimeout() throws Exception {
+        ServerSocket silent = opened(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        FakeCluster other = opened(new FakeCluster());
+        agent("127.0.0.1:" + silent.getLocalPort(), other.node.address());
+        BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
+
+        session(received).onNext(FakeCluster.firstCheckIn(1, "a"));
+        time.awaitTimer(TIMEOUT.dividedBy(2));
+        time.advance(TIMEOUT.dividedBy(2));
+
+        assertThat(received.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isNotNull();
+        assertThat(other.sessionRequests).hasSize(1);
+    }
+
+    @Test
     void withoutANodeTheAgentRespondsWithServiceUnavailable() throws Exception {
         String nowhere = FakeNode.nowhere();
         Agent agent = agent(nowhere);
@@ -293,13 +315,13 @@ final class AgentTest {
         BlockingQueue<SessionResponse> a = new LinkedBlockingQueue<>();
         BlockingQueue<SessionResponse> b = new LinkedBlockingQueue<>();
         session(a).onNext(FakeCluster.firstCheckIn(1, "a"));
-        assertThat(a.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(a.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         session(b).onNext(FakeCluster.firstCheckIn(1, "b"));
-        assertThat(b.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(b.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isNotNull();
 
         Nudge nudge = cluster.nudge("b");
 
-        SessionResponse received = b.poll(20, TimeUnit.SECONDS);
+        SessionResponse received = b.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(received).isNotNull().extracting(SessionResponse::getNudge).isEqualTo(nudge);
         assertThat(a).isEmpty();
         assertThat(cluster.sessions).hasSize(1);
@@ -312,17 +334,19 @@ final class AgentTest {
         BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
         StreamObserver<SessionRequest> session = session(received);
         session.onNext(FakeCluster.firstCheckIn(1, "a"));
-        assertThat(received.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(received.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isNotNull();
         session.onNext(SessionRequest.newBuilder()
                 .setId(2)
                 .setLeave(LeaveRequest.newBuilder().setPool("billing").setInstanceId("a"))
                 .build());
-        assertThat(received.poll(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(received.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isNotNull();
 
         cluster.nudge("a");
         session.onNext(FakeCluster.firstCheckIn(3, "b"));
 
-        assertThat(received.poll(20, TimeUnit.SECONDS))
+        assertThat(received.poll(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isNotNull()
                 .extracting(SessionResponse::getId)
                 .isEqualTo(3L);
@@ -368,7 +392,7 @@ final class AgentTest {
 
     private Agent agent(Optional<ClientToken> token, String... nodes) throws Exception {
         List<Endpoint> endpoints = Arrays.stream(nodes).map(Endpoint::parse).toList();
-        ClusterClient clusterClient = opened(new ClusterClient(endpoints, TIMEOUT));
+        ClusterClient clusterClient = opened(new ClusterClient(time, endpoints, TIMEOUT));
         var mode = PosixFilePermissions.fromString("rw-rw----");
         ListenAddresses listenAddresses = new ListenAddresses(
                 Optional.of(new UnixListenAddress(directory.resolve("api.sock"), mode)),
@@ -376,6 +400,7 @@ final class AgentTest {
                 Optional.empty(),
                 Optional.of(new TcpListenAddress("127.0.0.1", 0)));
         return opened(Agent.start(
+                time,
                 new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
                 listenAddresses,
                 messages::add));
@@ -403,7 +428,7 @@ final class AgentTest {
     /** Channel to the agent's socket. */
     private ManagedChannel channel() {
         Endpoint socket = Endpoint.parse("unix:" + directory.resolve("api.sock"));
-        ClusterClient clusterClient = opened(new ClusterClient(List.of(socket), TIMEOUT));
+        ClusterClient clusterClient = opened(new ClusterClient(time, List.of(socket), TIMEOUT));
         ManagedChannel channel = clusterClient.openAnonymousChannel(socket);
         open.add(channel::shutdownNow);
         return channel;

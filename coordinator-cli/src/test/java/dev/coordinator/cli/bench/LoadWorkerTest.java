@@ -1,10 +1,12 @@
 package dev.coordinator.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
+import dev.coordinator.testing.ManualTime;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class LoadWorkerTest {
 
     private static final Duration LONG = Duration.ofHours(1);
 
+    private final ManualTime time = new ManualTime();
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final List<SimulatedInstance> sent = Collections.synchronizedList(new ArrayList<>());
 
@@ -37,6 +38,7 @@ class LoadWorkerTest {
 
     private LoadWorker listener(int instances, Nodes nodes) {
         return new LoadWorker(
+                time,
                 loop,
                 listener -> new CheckInClient() {
                     @Override
@@ -68,8 +70,10 @@ class LoadWorkerTest {
             }
         });
 
-        LatencyRecorder latencyRecorder =
-                loadWorker.run(LoadPhase.once(3, LONG)).join();
+        CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.once(time, 3, LONG));
+        await().until(() -> loadWorker.responses() == 9);
+        time.advance(Duration.ofMillis(100));
+        LatencyRecorder latencyRecorder = end.join();
 
         assertThat(latencyRecorder.responses()).isEqualTo(10);
         assertThat(latencyRecorder.failures()).containsExactly(java.util.Map.entry("not now", 1L));
@@ -91,7 +95,7 @@ class LoadWorkerTest {
             }
         });
 
-        CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(LONG, 3, Duration.ZERO));
+        CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(time, LONG, 3, Duration.ZERO));
         await().until(() -> loadWorker.responses() > 100);
         loadWorker.stop();
 
@@ -107,7 +111,7 @@ class LoadWorkerTest {
     @Test
     void latencyCountsFromWhenARequestWasDue() {
         LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {});
-        long now = System.nanoTime();
+        long now = time.nanoTime();
         long second = TimeUnit.SECONDS.toNanos(1);
 
         CompletableFuture<LatencyRecorder> end =
@@ -126,17 +130,17 @@ class LoadWorkerTest {
     void unansweredRequestsHaveFailed() {
         LoadWorker loadWorker = listener(10, (responseListener, simulatedInstance) -> {});
 
-        CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(LONG, 4, Duration.ZERO));
+        CompletableFuture<LatencyRecorder> end = loadWorker.run(LoadPhase.lasting(time, LONG, 4, Duration.ZERO));
         await().until(() -> sent.size() == 4);
-        long minNanos = System.nanoTime() - sent.get(3).dueNanos();
+        time.advance(Duration.ofSeconds(1));
         loadWorker.stop();
 
         LatencyRecorder latencyRecorder = end.join();
         assertThat(latencyRecorder.failures()).containsValue(4L);
         // Unanswered requests count with their wait until the end, so that a frozen cluster doesn't look fast.
-        assertThat(latencyRecorder.percentile(0)).isGreaterThanOrEqualTo(minNanos / 2);
+        assertThat(LatencyFormat.millis(latencyRecorder.percentile(0))).isCloseTo(1000.0, withinPercentage(0.1));
         assertThat(loadWorker
-                        .run(LoadPhase.lasting(LONG, 4, Duration.ZERO))
+                        .run(LoadPhase.lasting(time, LONG, 4, Duration.ZERO))
                         .join()
                         .responses())
                 .isZero();
@@ -150,9 +154,10 @@ class LoadWorkerTest {
             listeners[0] = responseListener;
             late.add(simulatedInstance);
         });
-        CompletableFuture<LatencyRecorder> first = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
+        CompletableFuture<LatencyRecorder> first = loadWorker.run(LoadPhase.lasting(time, LONG, 1, Duration.ZERO));
         await().until(() -> sent.size() == 1);
-        CompletableFuture<LatencyRecorder> second = loadWorker.run(LoadPhase.lasting(LONG, 1, Duration.ZERO));
+        time.advance(Duration.ofMillis(1));
+        CompletableFuture<LatencyRecorder> second = loadWorker.run(LoadPhase.lasting(time, LONG, 1, Duration.ZERO));
         assertThat(first).isNotDone();
 
         loop.submit(() -> listeners[0].onResponse(late.remove(0))).awaitUninterruptibly();

@@ -2,11 +2,16 @@ package dev.coordinator.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.PauseSkippingTime;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -15,32 +20,35 @@ import org.junit.jupiter.api.Test;
 /** What a site counts, with nodes whose responses the test chooses. */
 final class SiteTest {
 
-    private volatile IntFunction<@Nullable CheckInResponse> responseOfNode = node -> primary(1, 3_600_000);
+    private final Time time = new PauseSkippingTime(new ManualTime());
+
+    /** Its event loop runs on the test's thread, so a site needn't be closed. */
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+
+    private IntFunction<@Nullable CheckInResponse> responseOfNode = node -> primary(1, 3_600_000);
 
     @Test
     void instancesOfADeadNodeAreServedAgainByOthersWithoutALoss() {
-        try (Site site = start()) {
-            until(site, totals -> totals.served() == 9);
-            responseOfNode = node -> node == 0 ? null : primary(1, 3_600_000);
+        Site site = start();
+        until(site, totals -> totals.served() == 9);
+        responseOfNode = node -> node == 0 ? null : primary(1, 3_600_000);
 
-            SiteTotals after = until(site, totals -> totals.interruptions() == 3 && totals.waiting() == 0);
+        SiteTotals after = until(site, totals -> totals.interruptions() == 3 && totals.waiting() == 0);
 
-            assertThat(after.recovery()).isPositive();
-            assertThat(after.lostLeases()).isZero();
-            assertThat(after.primaries()).isEqualTo(9);
-            assertThat(after.unexpected()).isEmpty();
-        }
+        assertThat(after.recovery()).isPositive();
+        assertThat(after.lostLeases()).isZero();
+        assertThat(after.primaries()).isEqualTo(9);
+        assertThat(after.unexpected()).isEmpty();
     }
 
     @Test
     void anotherEpochAndALateRenewalAreLostLeases() {
-        try (Site site = start()) {
-            until(site, totals -> totals.served() == 9);
-            responseOfNode = node -> primary(2, 3_600_000);
-            until(site, totals -> totals.lostLeases() == 9);
-            responseOfNode = node -> primary(2, 1);
-            until(site, totals -> totals.lostLeases() >= 18);
-        }
+        Site site = start();
+        until(site, totals -> totals.served() == 9);
+        responseOfNode = node -> primary(2, 3_600_000);
+        until(site, totals -> totals.lostLeases() == 9);
+        responseOfNode = node -> primary(2, 1);
+        until(site, totals -> totals.lostLeases() >= 18);
     }
 
     @Test
@@ -49,13 +57,15 @@ final class SiteTest {
                 .setRole(Role.ROLE_STANDBY)
                 .setNonce(7)
                 .build();
-        try (Site site = start()) {
-            until(site, totals -> totals.unexpected().isPresent());
-        }
+        Site site = start();
+        until(site, totals -> totals.unexpected().isPresent());
     }
 
-    private static SiteTotals until(Site site, Predicate<SiteTotals> condition) {
-        site.run(Duration.ofSeconds(30), condition, part -> {});
+    private SiteTotals until(Site site, Predicate<SiteTotals> condition) {
+        site.run(Duration.ofSeconds(30), condition, part -> {
+            channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+            channel.runPendingTasks();
+        });
         SiteTotals totals = site.totals();
         assertThat(totals).matches(condition);
         return totals;
@@ -89,6 +99,16 @@ final class SiteTest {
             @Override
             public void close() {}
         };
-        return new Site("pool-", 9, 3, connector, Duration.ZERO, Duration.ofHours(1), ConnectTurns.USUAL);
+        channel.freezeTime();
+        return new Site(
+                time,
+                channel.eventLoop(),
+                "pool-",
+                9,
+                3,
+                connector,
+                Duration.ZERO,
+                Duration.ofHours(1),
+                ConnectTurns.USUAL);
     }
 }

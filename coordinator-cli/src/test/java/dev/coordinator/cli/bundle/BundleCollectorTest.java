@@ -8,6 +8,7 @@ import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetHistoryResponse;
@@ -192,7 +193,9 @@ class BundleCollectorTest {
 
     private Map<String, String> collected() throws IOException {
         try (ClusterClient clusterClient = new ClusterClient(
-                List.of(Endpoint.parse(one.address()), Endpoint.parse(two.address())), Duration.ofSeconds(20))) {
+                new ManualTime(),
+                List.of(Endpoint.parse(one.address()), Endpoint.parse(two.address())),
+                Duration.ofSeconds(20))) {
             new BundleCollector(clusterClient, bundleContents)
                     .collect(
                             new ClusterInspector(clusterClient, Duration.ZERO, 10_000).inspect("1.2.3", "--endpoints"));

@@ -2,6 +2,7 @@ package dev.coordinator.cli.bundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ class BundleContentsTest {
     }
 
     @Test
+    @FullTier("needs seconds of processor time to search 36 MB for secrets")
     void theSizeIsLimitedAndTruncatedFilesAreListed() throws IOException {
         String large = "x".repeat(BundleContents.MAX_FILE_BYTES + 1);
         for (int number = 0; number < 9; number++) {

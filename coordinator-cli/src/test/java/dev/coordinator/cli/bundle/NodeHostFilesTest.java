@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.cli.bundle.BundleCommand.NodeHostFiles;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@FullTier("starts a shell script in place of journalctl")
 class NodeHostFilesTest {
 
     @TempDir
@@ -31,7 +34,7 @@ class NodeHostFilesTest {
     }
 
     private NodeHostFiles host() {
-        return new NodeHostFiles(folder, "/nonexistent::" + folder);
+        return new NodeHostFiles(new ManualTime(), folder, "/nonexistent::" + folder);
     }
 
     private void journalctl(String line) throws IOException {

@@ -13,6 +13,8 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
@@ -37,12 +39,15 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to one node: their results, and whether it may have received them. */
 final class ClusterClientTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    private final ManualTime time = new ManualTime();
     private final FakeNode node = new FakeNode();
 
     @TempDir
@@ -119,13 +124,43 @@ final class ClusterClientTest {
 
     @Test
     void aRequestTimesOut() {
-        node.neverAnswers(PoolServiceGrpc.getListPoolsMethod());
+        node.neverAnswers(PoolServiceGrpc.getListPoolsMethod(), time);
 
         try (ClusterClient clusterClient = cluster(node.address(), Duration.ofSeconds(4))) {
             assertThatThrownBy(() -> clusterClient.writeOnce(PoolServiceGrpc.getListPoolsMethod(), request("p")))
                     .isInstanceOfSatisfying(
                             OutcomeUnknownException.class,
                             unknown -> assertThat(unknown.attempt().endpoint()).hasToString(node.address()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PT0.001S", "PT5S", "PT2H", "PT240H"})
+    void theNodeReceivesTheTimeLimit(Duration timeout) {
+        node.answers(PoolServiceGrpc.getListPoolsMethod(), request -> pools(1));
+
+        try (ClusterClient clusterClient = cluster(node.address(), timeout)) {
+            clusterClient.read(PoolServiceGrpc.getListPoolsMethod(), request("p"));
+        }
+
+        assertThat(node.timeouts()).containsExactly(timeout);
+        assertThat(time.timers()).isEmpty();
+    }
+
+    @Test
+    void aRequestThatTimesOutWithoutAConnectionWasNotSent() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ClusterClient clusterClient = cluster("127.0.0.1:" + silent.getLocalPort(), TIMEOUT)) {
+            CompletableFuture<Duration> waited = CompletableFuture.supplyAsync(time::advanceToNextTimer);
+
+            assertThatThrownBy(() -> clusterClient.writeOnce(PoolServiceGrpc.getListPoolsMethod(), request("p")))
+                    .isInstanceOfSatisfying(
+                            ClusterUnavailableException.class,
+                            silence -> assertThat(silence.attempts())
+                                    .extracting(attempt ->
+                                            attempt.failure().getStatus().getCode())
+                                    .containsExactly(io.grpc.Status.Code.DEADLINE_EXCEEDED));
+            assertThat(waited.join()).isEqualTo(TIMEOUT);
         }
     }
 
@@ -147,10 +182,11 @@ final class ClusterClientTest {
                     context.detach(outer);
                 }
             });
-            assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(asked.await(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             context.cancel(null);
 
-            assertThat(io.grpc.Status.fromThrowable(end.get(10, TimeUnit.SECONDS))
+            assertThat(io.grpc.Status.fromThrowable(end.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                             .getCode())
                     .isEqualTo(io.grpc.Status.Code.CANCELLED);
         }
@@ -174,7 +210,7 @@ final class ClusterClientTest {
             assertThatThrownBy(
                             () -> clusterClient.writeOnce(PoolServiceGrpc.getListPoolsMethod(), request("a rare word")))
                     .isInstanceOf(OutcomeUnknownException.class);
-            hungUp.get(10, TimeUnit.SECONDS);
+            hungUp.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -211,14 +247,14 @@ final class ClusterClientTest {
         }
     }
 
-    private static ListPoolsResponse read(String address, ListPoolsRequest request) {
+    private ListPoolsResponse read(String address, ListPoolsRequest request) {
         try (ClusterClient clusterClient = cluster(address, TIMEOUT)) {
             return clusterClient.read(PoolServiceGrpc.getListPoolsMethod(), request);
         }
     }
 
-    private static ClusterClient cluster(String address, Duration timeout) {
-        return new ClusterClient(List.of(Endpoint.parse(address)), timeout);
+    private ClusterClient cluster(String address, Duration timeout) {
+        return new ClusterClient(time, List.of(Endpoint.parse(address)), timeout);
     }
 
     private static ListPoolsRequest request(String token) {

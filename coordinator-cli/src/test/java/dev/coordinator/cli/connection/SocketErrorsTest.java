@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.connection.FailedAttempt.SocketErrors;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import io.grpc.Status;
@@ -59,7 +60,7 @@ final class SocketErrorsTest {
     private static String asked(Path socket) {
         Endpoint endpoint = Endpoint.parse("unix:" + socket);
         Duration timeout = Duration.ofSeconds(20);
-        try (ClusterClient clusterClient = new ClusterClient(List.of(endpoint), timeout)) {
+        try (ClusterClient clusterClient = new ClusterClient(new ManualTime(), List.of(endpoint), timeout)) {
             CallResult<?> callResult = clusterClient.callNode(
                     endpoint, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
             return callResult.failure().map(FailedAttempt::description).orElse("answered");

@@ -8,6 +8,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Instance;
@@ -27,6 +29,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,11 +38,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Requests and responses on the socket of a sidecar, in front of a cluster that grants every check-in. */
 final class CycleApiTest implements CycleCluster {
 
+    private static final Duration TICK = Duration.ofMillis(50);
     private static final String BODY = "{\"electable\": true, \"priority\": 7}";
 
     @TempDir
     Path folder;
 
+    private final ManualTime time = new ManualTime().skippingSleeps();
     private final List<CheckInRequest> checkIns = new CopyOnWriteArrayList<>();
     private final List<Instance> members = new CopyOnWriteArrayList<>();
     private volatile Optional<Pool> pool = Optional.empty();
@@ -51,8 +57,9 @@ final class CycleApiTest implements CycleCluster {
         Path socket = folder.resolve("api.sock");
         CycleIdentity sidecar = new CycleIdentity("jobs", "b", "box");
         server = CycleServer.start(
+                time,
                 new UnixListenAddress(socket, PosixFilePermissions.fromString("rw-------")),
-                new CycleApi(Optional.of(sidecar), this, CycleClock.SYSTEM, message -> {}),
+                new CycleApi(time, Optional.of(sidecar), this, message -> {}),
                 message -> {});
         http = new CycleHttp(socket, "secret");
     }
@@ -69,7 +76,7 @@ final class CycleApiTest implements CycleCluster {
                     .getAsJsonObject("data");
 
             assertThat(data.get("primary_instance_id").getAsString()).isEqualTo("b");
-            assertThat(Instant.parse(data.get("time").getAsString())).isAfter(Instant.EPOCH);
+            assertThat(Instant.parse(data.get("time").getAsString())).isEqualTo(ManualTime.START);
         }
         assertThat(checkIns).extracting(CheckInRequest::getPriority).containsExactly(7, 7);
     }
@@ -109,21 +116,31 @@ final class CycleApiTest implements CycleCluster {
     }
 
     @Test
-    void leaseIsReleasedAfterADenialThatDirectlyFollowsANaming() {
+    @EnabledOnOs(OS.LINUX)
+    @FullTier("needs Linux, which reports unread data on a socket")
+    void leaseIsReleasedAfterADenialThatDirectlyFollowsANaming() throws IOException {
         validMillis = 10_000;
 
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofSeconds(2))
-                .pollDelay(Duration.ZERO)
-                .until(() -> {
-                    if (checkIns.stream()
-                            .anyMatch(request -> request.hasHoldingEpoch() && request.getHoldingEpoch() == 0)) {
-                        return true;
-                    }
-                    http.checkIn(BODY);
-                    http.checkIn("{\"electable\": false, \"priority\": 7}");
-                    return false;
-                });
+        http.checkIn(BODY);
+        awaitEndOfConnection();
+        http.checkIn("{\"electable\": false, \"priority\": 7}");
+        awaitEndOfConnection();
+        assertThat(isReleased()).isFalse();
+
+        time.advance(Duration.ofMillis(validMillis / 10));
+        await().until(() -> {
+            time.advance(TICK);
+            return isReleased();
+        });
+    }
+
+    /** Until then, the connection has a timeout that is longer than the server's tick. */
+    private void awaitEndOfConnection() {
+        await().until(() -> time.timers().stream().allMatch(left -> left.compareTo(TICK) <= 0));
+    }
+
+    private boolean isReleased() {
+        return checkIns.stream().anyMatch(request -> request.hasHoldingEpoch() && request.getHoldingEpoch() == 0);
     }
 
     @Test

@@ -3,6 +3,9 @@ package dev.coordinator.cli.cycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.Timeouts;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -21,7 +24,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whether a response counts as read, on real sockets. */
-@EnabledOnOs(OS.LINUX)
 final class CycleConnectionTest {
 
     @TempDir
@@ -47,20 +49,23 @@ final class CycleConnectionTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    @FullTier("needs Linux, which reports unread data on a socket")
     void responseIsReadIfTheProgramClosesAfterAllOfIt() throws Exception {
         CompletableFuture<Boolean> wasRead = respond();
 
         assertThat(Channels.newInputStream(program).readAllBytes()).asString().endsWith("\r\n\r\n{}\n");
         program.close();
 
-        assertThat(wasRead.get(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(wasRead.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void responseIsLostIfTheProgramHasClosedBeforeIt() throws Exception {
         program.close();
 
-        assertThat(respond().get(1, TimeUnit.MINUTES)).isFalse();
+        assertThat(respond().get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isFalse();
     }
 
     @Test
@@ -70,19 +75,21 @@ final class CycleConnectionTest {
         program.read(ByteBuffer.allocate(1));
         program.close();
 
-        assertThat(wasRead.get(1, TimeUnit.MINUTES)).isFalse();
+        assertThat(wasRead.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isFalse();
     }
 
     @Test
     void programThatEndsItsOutputFirstGetsTheResponseButProvesNothing() throws Exception {
         program.shutdownOutput();
 
-        assertThat(respond().get(1, TimeUnit.MINUTES)).isFalse();
+        assertThat(respond().get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isFalse();
         assertThat(Channels.newInputStream(program).readAllBytes()).asString().startsWith("HTTP/1.1 200 OK");
     }
 
     private CompletableFuture<Boolean> respond() {
-        return CompletableFuture.supplyAsync(
-                () -> new CycleConnection(agent).respond(200, new JsonObject()).getAsBoolean());
+        return CompletableFuture.supplyAsync(() -> new CycleConnection(new ManualTime().skippingSleeps(), agent)
+                .respond(200, new JsonObject())
+                .getAsBoolean());
     }
 }

@@ -10,6 +10,7 @@ import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetHistoryResponse;
@@ -33,11 +34,12 @@ class ClusterPollerTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    private final ManualTime time = SampleCluster.timeOfReading();
     private final FakeNode one = new FakeNode();
     private final FakeNode two = new FakeNode();
-    private final ClusterClient clusterClient = new ClusterClient(List.of(Endpoint.parse(one.address())), TIMEOUT);
-    private final ClusterPoller clusterPoller =
-            new ClusterPoller(clusterClient, TIMEOUT, "", 1200, () -> SampleCluster.READ);
+    private final ClusterClient clusterClient =
+            new ClusterClient(time, List.of(Endpoint.parse(one.address())), TIMEOUT);
+    private final ClusterPoller clusterPoller = new ClusterPoller(clusterClient, TIMEOUT, "", 1200);
     private final ClusterSnapshot nothing = ClusterSnapshot.none(SampleCluster.READ);
 
     @AfterEach
@@ -113,11 +115,10 @@ class ClusterPollerTest {
         assertThat(lost.poolListing().dataSource().isStale()).isTrue();
         assertThat(lost.poolListing().pools()).hasSize(1);
 
-        try (ClusterClient both =
-                new ClusterClient(List.of(Endpoint.parse(one.address()), Endpoint.parse(two.address())), TIMEOUT)) {
-            PoolListing after = new ClusterPoller(both, TIMEOUT, "", 10, () -> SampleCluster.READ)
-                    .poll(before, "")
-                    .poolListing();
+        try (ClusterClient both = new ClusterClient(
+                time, List.of(Endpoint.parse(one.address()), Endpoint.parse(two.address())), TIMEOUT)) {
+            PoolListing after =
+                    new ClusterPoller(both, TIMEOUT, "", 10).poll(before, "").poolListing();
             assertThat(after.dataSource()).isEqualTo(DataSource.current("n2", SampleCluster.READ));
             assertThat(after.pools()).hasSize(2);
         }
@@ -131,8 +132,8 @@ class ClusterPollerTest {
         pools(one, 1);
         pools(two, 1);
         try (ClusterClient aliased =
-                new ClusterClient(List.of(Endpoint.parse(alias), Endpoint.parse(two.address())), TIMEOUT)) {
-            ClusterPoller patient = new ClusterPoller(aliased, TIMEOUT, "", 10, () -> SampleCluster.READ);
+                new ClusterClient(time, List.of(Endpoint.parse(alias), Endpoint.parse(two.address())), TIMEOUT)) {
+            ClusterPoller patient = new ClusterPoller(aliased, TIMEOUT, "", 10);
             ClusterSnapshot before = patient.poll(nothing, "");
             assertThat(before.nodes()).extracting(NodeView::nodeId).containsExactly("n1", "n2");
 

@@ -8,6 +8,7 @@ import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
@@ -22,10 +23,15 @@ import java.util.Optional;
 /** Sample cluster with pools in every state. */
 final class SampleCluster {
 
-    static final TimePoint READ = new TimePoint(
-            1_000_000, Instant.ofEpochSecond(Samples.NOON.getSeconds()).plusSeconds(600));
+    static final TimePoint READ = TimePoint.now(timeOfReading());
 
     private SampleCluster() {}
+
+    /** Returns a clock that stands at {@link #READ}. */
+    static ManualTime timeOfReading() {
+        return new ManualTime()
+                .setWallClock(Instant.ofEpochSecond(Samples.NOON.getSeconds()).plusSeconds(600));
+    }
 
     /** The time this long after {@link #READ}. */
     static TimePoint after(long millis) {

@@ -6,6 +6,7 @@ import dev.coordinator.cli.top.KeyReader.KeyPress;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
@@ -23,7 +24,7 @@ class TopLoopTest {
     private final Deque<Optional<KeyPress>> keyPresses = new ArrayDeque<>();
     private ClusterSnapshot clusterSnapshot = SampleCluster.reading();
     private ScreenSize screenSize = new ScreenSize(80, 24, false);
-    private long passed;
+    private final ManualTime time = SampleCluster.timeOfReading();
 
     @Test
     void aKeyIsShownImmediately() {
@@ -38,7 +39,7 @@ class TopLoopTest {
     @Test
     void countdownsAreDrawnOncePerSecond() {
         for (int i = 0; i < 10; i++) {
-            idle(() -> passed += 200);
+            idle(() -> time.advance(Duration.ofMillis(200)));
         }
         press("q");
 
@@ -103,17 +104,12 @@ class TopLoopTest {
             @Override
             public void close() {}
         };
-        new TopLoop(
-                        terminalScreen,
-                        new ScreenRenderer(ZoneOffset.UTC),
-                        pool -> {
-                            if (opened.isEmpty()
-                                    || !opened.get(opened.size() - 1).equals(pool)) {
-                                opened.add(pool);
-                            }
-                            return clusterSnapshot;
-                        },
-                        () -> SampleCluster.after(passed))
+        new TopLoop(time, terminalScreen, new ScreenRenderer(ZoneOffset.UTC), pool -> {
+                    if (opened.isEmpty() || !opened.get(opened.size() - 1).equals(pool)) {
+                        opened.add(pool);
+                    }
+                    return clusterSnapshot;
+                })
                 .run(ViewState.first(SortOrder.TROUBLE));
     }
 }
