@@ -3,6 +3,7 @@ package dev.coordinator.common.net;
 import dev.coordinator.common.net.ListenerLimits.HandshakeFailureListener;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.time.Time;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,17 +29,22 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
     private final FairQuota quota;
     private final LimitMeter meter;
     private final HandshakeFailureListener handshakeFailures;
-    private final RateLimiter logLimiter = RateLimiter.ofLogLines();
+    private final RateLimiter logLimiter;
 
     /**
      * @param protocol server behind it: grpc or http
      * @param max connections that the server accepts
      */
-    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits) {
+    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits, Time time) {
         this.listener = protocol;
+        this.logLimiter = RateLimiter.ofLogLines(time);
         this.quota = new FairQuota(max + max / 4 + EXTRA_CONNECTIONS);
         this.meter = listenerLimits.meter();
         this.handshakeFailures = listenerLimits.handshakeFailures();
+    }
+
+    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits) {
+        this(protocol, max, listenerLimits, Time.system());
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.coordinator.common.net;
 
+import dev.coordinator.time.Time;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Rate limiter with a token bucket for each caller: some actions at once, then a number per second.
@@ -20,7 +20,7 @@ public final class RateLimiter {
 
     private final int burst;
     private final long tokenNanos;
-    private final LongSupplier nanos;
+    private final Time time;
 
     /** When the bucket of each caller is full again. */
     private final Map<String, Long> fullAtNanos = new LinkedHashMap<>(16, 0.75f, true) {
@@ -36,22 +36,21 @@ public final class RateLimiter {
      * Creates a limiter whose buckets are full.
      *
      * @param burst size of each bucket
-     * @param nanos a monotonic clock
      */
-    public RateLimiter(int perSecond, int burst, LongSupplier nanos) {
+    public RateLimiter(int perSecond, int burst, Time time) {
         this.burst = burst;
         this.tokenNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        this.nanos = nanos;
+        this.time = time;
     }
 
     /** For repeated failures, such as failed authentications: {@value #MAX_FAILURES} at once, then one a second. */
-    public static RateLimiter ofFailures(LongSupplier nanos) {
-        return new RateLimiter(1, MAX_FAILURES, nanos);
+    public static RateLimiter ofFailures(Time time) {
+        return new RateLimiter(1, MAX_FAILURES, time);
     }
 
     /** For log lines that clients can cause: one a second, so that they can't fill the disk. */
-    public static RateLimiter ofLogLines() {
-        return new RateLimiter(1, 1, System::nanoTime);
+    public static RateLimiter ofLogLines(Time time) {
+        return new RateLimiter(1, 1, time);
     }
 
     /** Takes a token that all callers share; false if there is none. */
@@ -72,7 +71,7 @@ public final class RateLimiter {
      * @return in nanoseconds; 0: a token was taken
      */
     public synchronized long acquire(String caller, int sharePercent) {
-        long now = nanos.getAsLong();
+        long now = time.nanoTime();
         long missing = missingNanos(caller, now);
         long allowed = Math.max(0, (long) burst * sharePercent * tokenNanos / WHOLE_PERCENT - tokenNanos);
         if (missing > allowed) {
@@ -84,7 +83,7 @@ public final class RateLimiter {
 
     /** Whether {@link #tryAcquire(String)} would return false. */
     public synchronized boolean isExhausted(String caller) {
-        return missingNanos(caller, nanos.getAsLong()) > (burst - 1) * tokenNanos;
+        return missingNanos(caller, time.nanoTime()) > (burst - 1) * tokenNanos;
     }
 
     /** Returns the time until the bucket is full. */

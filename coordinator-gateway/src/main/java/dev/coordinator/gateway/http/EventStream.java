@@ -29,13 +29,13 @@ final class EventStream {
      *
      * @param version of the client's HTTP: version 1.0 has no chunks, and reads until the connection ends
      */
-    EventStream(Channel channel, HttpVersion version) {
+    EventStream(Channel channel, HttpVersion version, String date) {
         this.channel = channel;
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         head.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, TYPE)
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-                .set(HttpHeaderNames.DATE, HttpConnection.date())
+                .set(HttpHeaderNames.DATE, date)
                 .set("X-Accel-Buffering", "no")
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         if (version.equals(HttpVersion.HTTP_1_1)) {

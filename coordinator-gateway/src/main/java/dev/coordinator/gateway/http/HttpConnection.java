@@ -6,6 +6,7 @@ import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.http.RequestDispatcher.Client;
+import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -30,7 +31,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Date;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final PausableRequestDecoder decoder;
     private final Channel channel;
     private final MemoryQuota.Share memory;
+    private final Time time;
     /** Request whose response isn't sent yet. */
     private @Nullable HttpExchange current;
 
@@ -63,7 +65,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             RequestTimeoutHandler requestTimeout,
             PausableRequestDecoder decoder,
             Channel channel,
-            MemoryQuota.Share memory) {
+            MemoryQuota.Share memory,
+            Time time) {
+        this.time = time;
         this.requestDispatcher = requestDispatcher;
         this.timeouts = timeouts;
         this.requestTimeout = requestTimeout;
@@ -151,7 +155,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     EventStream stream(HttpVersion version) {
         isStreaming = true;
-        return new EventStream(channel, version);
+        return new EventStream(channel, version, date());
     }
 
     /** The node is stopping: the next response is the last one, and says so. */
@@ -247,8 +251,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .context(HttpContentCompressor.class)
                 .writeAndFlush(response)
                 .addListener(sent -> shutdownOutput());
-        var unusedTimer =
-                channel.eventLoop().schedule(this::close, timeouts.closing().toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timer = time.schedule(timeouts.closing(), this::close);
+        channel.closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     /** Signals the end of the response. With TLS, closing the connection does that. */
@@ -269,11 +273,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /** Returns the current time in the format of HTTP. */
     @SuppressWarnings("JavaUtilDate") // The library accepts no other type.
-    static String date() {
-        return DateFormatter.format(new Date());
+    private String date() {
+        return DateFormatter.format(new Date(time.millis()));
     }
 
-    private static FullHttpResponse response(GatewayResponse gatewayResponse, boolean isHead) {
+    private FullHttpResponse response(GatewayResponse gatewayResponse, boolean isHead) {
         ByteBuf body = isHead
                 ? Unpooled.EMPTY_BUFFER
                 : Unpooled.wrappedBuffer(gatewayResponse.body().asReadOnlyByteBuffer());

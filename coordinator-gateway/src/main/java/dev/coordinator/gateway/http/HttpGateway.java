@@ -9,6 +9,7 @@ import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
+import dev.coordinator.time.Time;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -92,21 +93,34 @@ public final class HttpGateway {
             List<LocalRoute> localRoutes,
             LongPolls longPolls,
             TlsFrontend tlsFrontend,
-            ListenerLimits listenerLimits)
+            ListenerLimits listenerLimits,
+            Time time)
             throws IOException {
         List<Route> routes = new ArrayList<>(StaticPages.console(settings.console()));
         routes.addAll(StaticPages.description(settings.console()));
         localRoutes.forEach(each -> routes.add(StaticPages.of(each)));
         for (RpcRoute rpcRoute : RpcRoute.all()) {
-            routes.add(new Route(rpcRoute.httpMethod(), rpcRoute.path(), handler(rpcRoute, calls, longPolls)));
+            routes.add(new Route(rpcRoute.httpMethod(), rpcRoute.path(), handler(rpcRoute, calls, longPolls, time)));
         }
         LoadBalancerProbe.ALL.forEach(loadBalancerProbe -> routes.add(loadBalancerProbe.route(calls)));
-        return start(settings, loops, routes, tlsFrontend, Timeouts.DEFAULT, listenerLimits);
+        return start(settings, loops, routes, tlsFrontend, Timeouts.DEFAULT, listenerLimits, time);
     }
 
-    private static Route.Handler handler(RpcRoute rpcRoute, io.grpc.Channel calls, LongPolls longPolls) {
+    public static HttpGateway start(
+            GatewaySettings settings,
+            EventLoops loops,
+            io.grpc.Channel calls,
+            List<LocalRoute> localRoutes,
+            LongPolls longPolls,
+            TlsFrontend tlsFrontend,
+            ListenerLimits listenerLimits)
+            throws IOException {
+        return start(settings, loops, calls, localRoutes, longPolls, tlsFrontend, listenerLimits, Time.system());
+    }
+
+    private static Route.Handler handler(RpcRoute rpcRoute, io.grpc.Channel calls, LongPolls longPolls, Time time) {
         if (rpcRoute.isStream()) {
-            return new WatchHandler(rpcRoute, calls);
+            return new WatchHandler(rpcRoute, calls, time);
         }
         return rpcRoute.isCheckIn()
                 ? new CheckInHandler(rpcRoute, calls, longPolls)
@@ -119,19 +133,23 @@ public final class HttpGateway {
             List<Route> routes,
             TlsFrontend tlsFrontend,
             Timeouts timeouts,
-            ListenerLimits listenerLimits)
+            ListenerLimits listenerLimits,
+            Time time)
             throws IOException {
         RequestDispatcher requestDispatcher = new RequestDispatcher(
                 new Router(routes),
                 new CsrfProtection(settings.hosts()),
                 settings.maxConnections(),
                 listenerLimits.meter(),
-                tlsFrontend);
+                tlsFrontend,
+                time);
         HttpGateway gateway = new HttpGateway(
-                loops, new ConnectionAcceptLimiter("http", settings.maxConnections(), listenerLimits), channel -> {
+                loops,
+                new ConnectionAcceptLimiter("http", settings.maxConnections(), listenerLimits, time),
+                channel -> {
                     String client = RemoteAddress.quotaKey(RemoteAddress.of(channel.remoteAddress()));
                     MemoryQuota.Share memory = listenerLimits.memory().forConnection(client);
-                    assemble(channel, requestDispatcher, settings.maxBodyBytes(), timeouts, memory);
+                    assemble(channel, requestDispatcher, settings.maxBodyBytes(), timeouts, memory, time);
                 });
         try {
             if (settings.tcp().isPresent()) {
@@ -153,7 +171,8 @@ public final class HttpGateway {
             RequestDispatcher requestDispatcher,
             int maxBodyBytes,
             Timeouts timeouts,
-            MemoryQuota.Share memory) {
+            MemoryQuota.Share memory,
+            Time time) {
         RequestTimeoutHandler requestTimeout = new RequestTimeoutHandler(timeouts.request());
         StrictRequestDecoder decoder =
                 new StrictRequestDecoder(memory, () -> requestDispatcher.limitReached(LimitKind.HELD_BYTES));
@@ -165,7 +184,8 @@ public final class HttpGateway {
                 .addLast(new HttpResponseEncoder())
                 .addLast(new ResponseCompressor())
                 .addLast(new RequestAggregator(maxBodyBytes, requestDispatcher, memory))
-                .addLast(new HttpConnection(requestDispatcher, timeouts, requestTimeout, decoder, channel, memory));
+                .addLast(new HttpConnection(
+                        requestDispatcher, timeouts, requestTimeout, decoder, channel, memory, time));
     }
 
     private void listen(TcpListenAddress listenAddress, TlsFrontend tlsFrontend) throws IOException {

@@ -7,6 +7,7 @@ import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
+import dev.coordinator.time.Time;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -30,19 +31,21 @@ final class RequestDispatcher {
     private final FairQuota connections;
     private final LimitMeter meter;
     private final TlsFrontend tlsFrontend;
-    private final RateLimiter watcherLogLimiter = RateLimiter.ofLogLines();
+    private final RateLimiter watcherLogLimiter;
 
     RequestDispatcher(
             Router router,
             CsrfProtection csrfProtection,
             int maxConnections,
             LimitMeter meter,
-            TlsFrontend tlsFrontend) {
+            TlsFrontend tlsFrontend,
+            Time time) {
         this.router = router;
         this.csrfProtection = csrfProtection;
         this.connections = new FairQuota(maxConnections);
         this.meter = meter;
         this.tlsFrontend = tlsFrontend;
+        this.watcherLogLimiter = RateLimiter.ofLogLines(time);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.coordinator.gateway.http;
 
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -9,6 +10,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,12 +33,14 @@ final class WatchHandler implements Route.Handler {
     private static final int MAX_PENDING_EVENTS = 16;
 
     /** Most rejections arrive within this time, also from a node behind an agent. A later one is sent as an event. */
-    private static final int REJECTION_MILLIS = 500;
+    private static final Duration REJECTION_WAIT = Duration.ofMillis(500);
 
     private final RpcRoute rpcRoute;
     private final Channel channel;
+    private final Time time;
 
-    WatchHandler(RpcRoute rpcRoute, Channel channel) {
+    WatchHandler(RpcRoute rpcRoute, Channel channel, Time time) {
+        this.time = time;
         this.rpcRoute = rpcRoute;
         this.channel = channel;
     }
@@ -68,7 +72,7 @@ final class WatchHandler implements Route.Handler {
     }
 
     /** Stream of one watch. Used in the event loop of its connection. */
-    private static final class WatchStream extends ClientCall.Listener<Message> {
+    private final class WatchStream extends ClientCall.Listener<Message> {
 
         private final HttpExchange httpExchange;
         private final ClientCall<Message, Message> call;
@@ -95,7 +99,7 @@ final class WatchHandler implements Route.Handler {
                 stop();
                 call.cancel("the client has disconnected", null);
             });
-            timers.add(httpExchange.loop().schedule(this::startStream, REJECTION_MILLIS, TimeUnit.MILLISECONDS));
+            timers.add(time.schedule(REJECTION_WAIT, () -> httpExchange.enqueue(this::startStream)));
             timers.add(httpExchange
                     .loop()
                     .scheduleWithFixedDelay(

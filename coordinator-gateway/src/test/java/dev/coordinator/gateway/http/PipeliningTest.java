@@ -6,6 +6,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
+import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -36,6 +37,7 @@ final class PipeliningTest {
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d+)");
 
     private final EmbeddedChannel connection = new EmbeddedChannel();
+    private final ManualTime time = new ManualTime();
     private final List<String> executed = new ArrayList<>();
     private final Queue<HttpExchange> unanswered = new ArrayDeque<>();
 
@@ -241,10 +243,12 @@ final class PipeliningTest {
         connection.freezeTime();
         HttpGateway.assemble(
                 connection,
-                new RequestDispatcher(router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
+                new RequestDispatcher(
+                        router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE, time),
                 MAX_BODY_BYTES,
                 Timeouts.DEFAULT,
-                memory.forConnection(""));
+                memory.forConnection(""),
+                time);
         connection.pipeline().fireChannelActive();
         return memory;
     }
@@ -267,8 +271,9 @@ final class PipeliningTest {
         return bytes;
     }
 
-    private void pass(Duration time) {
-        connection.advanceTimeBy(time.toMillis(), TimeUnit.MILLISECONDS);
+    private void pass(Duration duration) {
+        time.advance(duration);
+        connection.advanceTimeBy(duration.toMillis(), TimeUnit.MILLISECONDS);
         connection.runPendingTasks();
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.gateway.http;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +13,8 @@ import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -50,6 +53,7 @@ final class SlowClientsTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void requestThatArrivesByteByByteTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, LONG));
         try (Socket socket = connect(gateway)) {
@@ -67,6 +71,7 @@ final class SlowClientsTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void stalledBodyTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, SHORT, LONG, SHORT));
         try (Socket socket = connect(gateway)) {
@@ -79,6 +84,7 @@ final class SlowClientsTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void idleConnectionIsClosedWithoutAResponse() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(SHORT, LONG, LONG, SHORT));
         try (Socket socket = connect(gateway)) {
@@ -87,6 +93,7 @@ final class SlowClientsTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void unreadResponseTimesOut() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
@@ -100,6 +107,7 @@ final class SlowClientsTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void unreadStreamTimesOutAndIsCounted() throws IOException {
         HttpGateway gateway = gateway(new Timeouts(LONG, LONG, SHORT, SHORT));
         try (Socket socket = connect(gateway)) {
@@ -114,12 +122,12 @@ final class SlowClientsTest {
 
     @Test
     void disconnectCancelsTheRequest() throws Exception {
-        HttpGateway gateway = gateway(Timeouts.DEFAULT);
+        HttpGateway gateway = gateway(new Timeouts(LONG, LONG, LONG, LONG));
         try (Socket socket = connect(gateway)) {
             socket.getOutputStream().write(bytes("GET /never HTTP/1.1\r\nHost: x\r\n\r\n"));
             await().until(() -> open.get() != null);
         }
-        assertThat(gone.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private HttpGateway gateway(Timeouts timeouts) throws IOException {
@@ -146,13 +154,14 @@ final class SlowClientsTest {
                         })),
                 TlsFrontend.NONE,
                 timeouts,
-                new ListenerLimits(new MemoryQuota(Long.MAX_VALUE), reached::add));
+                new ListenerLimits(new MemoryQuota(Long.MAX_VALUE), reached::add),
+                new ManualTime());
     }
 
     private static Socket connect(HttpGateway gateway) throws IOException {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), gateway.port().orElseThrow());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
         return socket;
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.gateway.http;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.net.EventLoops;
@@ -7,6 +8,7 @@ import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -54,10 +56,11 @@ final class WatchOrderTest {
                 List.of(),
                 new LongPolls(),
                 TlsFrontend.NONE,
-                new ListenerLimits(new MemoryQuota(Long.MAX_VALUE), limitKind -> {}));
+                new ListenerLimits(new MemoryQuota(Long.MAX_VALUE), limitKind -> {}),
+                new ManualTime());
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), gateway.port().orElseThrow())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout((int) PATIENCE.toMillis());
             socket.getOutputStream().write("GET /v1/pools:watch HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
