@@ -24,6 +24,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionService;
@@ -61,6 +62,7 @@ public final class ApiServer {
     private final MemoryQuota memoryQuota;
     private final NodeReporter reporter;
     private final Future<?> healthPoll;
+    private final Time time;
 
     /**
      * Starts to listen and serve.
@@ -77,14 +79,15 @@ public final class ApiServer {
             StateAccess state,
             ClusterContext nodes,
             ChangePublisher changes,
-            List<LocalRoute> pages)
+            List<LocalRoute> pages,
+            Time time)
             throws IOException {
         EventLoops loops = EventLoops.start("api");
         EventLoops httpLoops =
                 EventLoops.start("http", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         TlsHandshakes handshakes = new TlsHandshakes();
         try {
-            return new ApiServer(settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes);
+            return new ApiServer(settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes, time);
         } catch (IOException | RuntimeException e) {
             handshakes.stop(KILL_MILLIS);
             loops.stop(KILL_MILLIS);
@@ -103,20 +106,22 @@ public final class ApiServer {
             List<LocalRoute> pages,
             EventLoops loops,
             EventLoops httpLoops,
-            TlsHandshakes handshakes)
+            TlsHandshakes handshakes,
+            Time time)
             throws IOException {
         this.loops = loops;
         this.httpLoops = httpLoops;
         this.handshakes = handshakes;
         this.changes = changes;
+        this.time = time;
         CallExecutors executors = new CallExecutors(loops.group(), httpLoops.group());
         LimitMeter meter = security.limits();
         RequestRateLimiter requestRateLimiter =
-                new RequestRateLimiter(settings.limits().maxRequestsPerSecond(), System::nanoTime, meter);
-        ListenerLimits listenerLimits = listenerLimits(settings, security);
+                new RequestRateLimiter(settings.limits().maxRequestsPerSecond(), meter, time);
+        ListenerLimits listenerLimits = listenerLimits(settings, security, time);
         memoryQuota = listenerLimits.memory();
         authInterceptor = new AuthInterceptor(
-                security, requestRateLimiter, executors, settings.limits().maxConnections());
+                security, requestRateLimiter, executors, settings.limits().maxConnections(), time);
         ReplicationErrors errors = new ReplicationErrors(nodes.rosterHolder(), state.status());
         CommandDispatcher commands = new CommandDispatcher(
                 new CommandScreen(state, settings.defaultLease(), security.checkpointWrites()),
@@ -130,29 +135,31 @@ public final class ApiServer {
                         commands,
                         new CheckInProtoMapper(
                                 settings.clusterId(), new CheckInJitter(new SplittableRandom(settings.jitterSeed()))),
-                        new FencingTokenIssuer(state.signingContext().signer(), System::currentTimeMillis),
+                        new FencingTokenIssuer(state.signingContext().signer(), time),
                         changes.nudges(),
                         authInterceptor,
-                        meter),
+                        meter,
+                        time),
                 settings.limits(),
                 executors);
-        backups = new BackupEndpoint(settings, queries, state.status(), meter);
+        backups = new BackupEndpoint(settings, queries, state.status(), meter, time);
         nodeHealth = new NodeHealth(state.status());
         NodeDrain nodeDrain = new NodeDrain(nodes.self(), leases, nodeHealth);
-        ClusterEndpoint cluster = new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors);
-        reporter = new NodeReporter(state.stateReader(), nodes, changes.activity(), cluster::ownStatus);
+        ClusterEndpoint cluster = new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors, time);
+        reporter = new NodeReporter(state.stateReader(), nodes, changes.activity(), cluster::ownStatus, time);
         List<ServerServiceDefinition> own = List.of(
                 authInterceptor.guardIfAccessControlled(leases),
                 authInterceptor.guard(new PoolEndpoint(
                         queries,
                         commands,
-                        new WatchManager(changes.hub(), queries, meter, settings.requiredPools()),
+                        new WatchManager(changes.hub(), queries, meter, settings.requiredPools(), time),
                         executors,
-                        settings.requiredPools())),
+                        settings.requiredPools(),
+                        time)),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
                 authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
-                authInterceptor.guard(
-                        new OverviewEndpoint(state, queries, changes, reporter, executors, settings.requiredPools())),
+                authInterceptor.guard(new OverviewEndpoint(
+                        state, queries, changes, reporter, executors, settings.requiredPools(), time)),
                 authInterceptor.guard(cluster),
                 authInterceptor.guard(new ClusterOperationEndpoint(
                         settings.self(), nodes, nodeDrain, state.signingContext(), errors, executors)),
@@ -177,7 +184,7 @@ public final class ApiServer {
                                 authInterceptor.guard(reflectionV1Alpha(), PublicResource.REFLECTION)))
                 .map(service -> MessageParsing.wrap(service, settings.limits().maxMessageBytes(), meter))
                 .toList();
-        grpc = GrpcServer.start(settings, loops, handshakes, executors, listenerLimits, all);
+        grpc = GrpcServer.start(settings, loops, handshakes, executors, listenerLimits, all, time);
         try {
             http = settings.http().isEmpty()
                     ? Optional.empty()
@@ -189,7 +196,8 @@ public final class ApiServer {
                             all,
                             localRoutes(pages),
                             changes.longPolls(),
-                            listenerLimits));
+                            listenerLimits,
+                            time));
         } catch (IOException | RuntimeException e) {
             grpc.kill();
             throw e;
@@ -211,9 +219,9 @@ public final class ApiServer {
         }
     }
 
-    private static ListenerLimits listenerLimits(ApiServerConfig settings, ApiSecurity security) {
+    private static ListenerLimits listenerLimits(ApiServerConfig settings, ApiSecurity security, Time time) {
         long max = Math.max(MIN_HELD_BYTES, HELD_MESSAGES * settings.limits().maxMessageBytes());
-        return new ListenerLimits(new MemoryQuota(max), security.limits(), new HandshakeFailureAudit(security));
+        return new ListenerLimits(new MemoryQuota(max), security.limits(), new HandshakeFailureAudit(security, time));
     }
 
     /**
@@ -291,9 +299,9 @@ public final class ApiServer {
         changes.hub().close();
         backups.close();
         try {
-            long end = System.nanoTime() + grace.toNanos();
+            long end = time.nanoTime() + grace.toNanos();
             closeHttp(grace);
-            grpc.close(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+            grpc.close(Duration.ofNanos(Math.max(0, end - time.nanoTime())));
         } catch (InterruptedException e) {
             grpc.kill();
             Thread.currentThread().interrupt();
@@ -327,11 +335,12 @@ public final class ApiServer {
 
         private final Audit audit;
         private final Runnable meter;
-        private final RateLimiter lineLimiter = RateLimiter.ofFailures(System::nanoTime);
+        private final RateLimiter lineLimiter;
 
-        HandshakeFailureAudit(ApiSecurity security) {
+        HandshakeFailureAudit(ApiSecurity security, Time time) {
             this.audit = security.audit();
             this.meter = security.handshakeFailures();
+            this.lineLimiter = RateLimiter.ofFailures(time);
         }
 
         @Override

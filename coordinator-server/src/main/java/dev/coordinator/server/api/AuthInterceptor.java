@@ -20,6 +20,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -69,15 +70,17 @@ final class AuthInterceptor {
     private final Set<LibraryCall<?, ?>> libraryStreams = ConcurrentHashMap.newKeySet();
     private final FairQuota libraryStreamQuota;
     private final LimitMeter meter;
-    private final RateLimiter rejectedOperationLimiter = RateLimiter.ofFailures(System::nanoTime);
+    private final RateLimiter rejectedOperationLimiter;
 
     /** @param maxLibraryStreams limit of open streams to library services; each client has one to watch the health */
     AuthInterceptor(
             ApiSecurity security,
             RequestRateLimiter requestRateLimiter,
             CallExecutors executors,
-            int maxLibraryStreams) {
+            int maxLibraryStreams,
+            Time time) {
         this.requestRateLimiter = requestRateLimiter;
+        this.rejectedOperationLimiter = RateLimiter.ofFailures(time);
         this.libraryStreamQuota = new FairQuota(maxLibraryStreams);
         this.meter = security.limits();
         this.access = security.access();

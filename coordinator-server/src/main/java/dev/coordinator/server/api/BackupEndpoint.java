@@ -14,6 +14,7 @@ import dev.coordinator.server.api.backup.BackupRecordWriter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.SaveBackupRequest;
@@ -22,6 +23,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,8 +53,11 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
     private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
     private final Set<BackupResponseStream> open = ConcurrentHashMap.newKeySet();
     private final ThreadPoolExecutor writers;
+    private final Time time;
 
-    BackupEndpoint(ApiServerConfig settings, QueryExecutor queries, Supplier<LogStatus> log, LimitMeter meter) {
+    BackupEndpoint(
+            ApiServerConfig settings, QueryExecutor queries, Supplier<LogStatus> log, LimitMeter meter, Time time) {
+        this.time = time;
         this.settings = settings;
         this.queries = queries;
         this.log = log;
@@ -72,8 +77,8 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
 
     @Override
     public void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> observer) {
-        BackupResponseStream stream =
-                new BackupResponseStream((ServerCallStreamObserver<SaveBackupResponse>) observer, CLIENT_TIMEOUT_NANOS);
+        BackupResponseStream stream = new BackupResponseStream(
+                (ServerCallStreamObserver<SaveBackupResponse>) observer, CLIENT_TIMEOUT_NANOS, time);
         stream.start();
         FieldViolations violations = new FieldViolations();
         ReadConsistency consistency =
@@ -96,7 +101,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         // The copy follows this read, so it has every entry that the read has seen.
         queries.read(consistency, LeaseStateMachine::time, new StateReader.ReadCallback<>() {
             @Override
-            public void succeeded(long logIndex, ClusterTime time) {
+            public void succeeded(long logIndex, ClusterTime clusterTime) {
                 if (logIndex == 0) {
                     // A new node has no state until a leader has reached it.
                     failed(CommandFailure.NO_LEADER);
@@ -125,7 +130,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
                         : BackupMetadata.BackupOrigin.QUORUM,
                 logIndex,
                 log.get().term(),
-                System.currentTimeMillis(),
+                time.millis(),
                 settings.version());
     }
 
@@ -173,10 +178,12 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
 
         private final ServerCallStreamObserver<SaveBackupResponse> observer;
         private final long timeoutNanos;
+        private final Time time;
         private boolean ended;
 
         /** @param timeoutNanos how long the client may read nothing */
-        BackupResponseStream(ServerCallStreamObserver<SaveBackupResponse> observer, long timeoutNanos) {
+        BackupResponseStream(ServerCallStreamObserver<SaveBackupResponse> observer, long timeoutNanos, Time time) {
+            this.time = time;
             this.observer = observer;
             this.timeoutNanos = timeoutNanos;
         }
@@ -210,9 +217,9 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
         }
 
         private void awaitReady() throws IOException {
-            long giveUp = System.nanoTime() + timeoutNanos;
+            long giveUp = time.nanoTime() + timeoutNanos;
             while (!ended && !observer.isReady()) {
-                long left = giveUp - System.nanoTime();
+                long left = giveUp - time.nanoTime();
                 if (left <= 0) {
                     fail(ApiErrors.tooSlow(
                             "SLOW_READER",
@@ -221,7 +228,7 @@ final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
                     return;
                 }
                 try {
-                    TimeUnit.NANOSECONDS.timedWait(this, left);
+                    time.waitOn(this, Duration.ofNanos(left));
                 } catch (InterruptedException stopped) {
                     Thread.currentThread().interrupt();
                     throw new InterruptedIOException("the node is stopping");

@@ -9,6 +9,7 @@ import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.replication.ChangeListener;
 import dev.coordinator.server.watch.WatchHub;
 import dev.coordinator.server.watch.WatchHub.WatchLimits;
+import dev.coordinator.time.Time;
 import java.util.List;
 
 /**
@@ -18,20 +19,26 @@ import java.util.List;
 public final class ChangePublisher implements ChangeListener, AutoCloseable {
 
     private final WatchHub hub;
+    private final Time time;
     private final NudgeDispatcher nudges = new NudgeDispatcher();
     private final LongPolls longPolls = new LongPolls();
     private final ActivityLog activity = new ActivityLog();
 
-    private ChangePublisher(WatchHub hub) {
+    private ChangePublisher(WatchHub hub, Time time) {
+        this.time = time;
         this.hub = hub;
     }
 
     /** Creates one without subscribers. */
-    public static ChangePublisher open(ApiServerConfig settings) {
+    public static ChangePublisher open(ApiServerConfig settings, Time time) {
         ApiLimits limits = settings.limits();
-        return new ChangePublisher(new WatchHub(
-                settings.clusterId(),
-                new WatchLimits(limits.maxWatches(), limits.watchBacklog(), WatchLimits.DEFAULT_BUFFERED_CHANGES)));
+        return new ChangePublisher(
+                new WatchHub(
+                        settings.clusterId(),
+                        new WatchLimits(
+                                limits.maxWatches(), limits.watchBacklog(), WatchLimits.DEFAULT_BUFFERED_CHANGES),
+                        time),
+                time);
     }
 
     @Override
@@ -42,7 +49,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
     @Override
     public void applied(long logIndex, List<Change> changes) {
         nudges.publish(logIndex, changes);
-        activity.record(logIndex, changes, System.currentTimeMillis());
+        activity.record(logIndex, changes, time.millis());
         hub.applied(logIndex, changes);
         changes.forEach(change -> longPolls.poolChanged(toPoolChange(logIndex, change)));
     }

@@ -15,6 +15,7 @@ import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.GetMetricsRequest;
@@ -46,7 +47,8 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
     private final ClusterContext nodes;
     private final NodeDrain nodeDrain;
     private final CallExecutors executors;
-    private final long startedNanos = System.nanoTime();
+    private final Time time;
+    private final long startedNanos;
 
     ClusterEndpoint(
             ApiServerConfig settings,
@@ -54,7 +56,10 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
             StateAccess state,
             ClusterContext nodes,
             NodeDrain nodeDrain,
-            CallExecutors executors) {
+            CallExecutors executors,
+            Time time) {
+        this.time = time;
+        this.startedNanos = time.nanoTime();
         this.security = security;
         this.settings = settings;
         this.state = state;
@@ -157,8 +162,8 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                 .setInstances(counts.instances())
                 .setCheckInsApplied(counts.checkIns())
                 .setVersion(settings.version())
-                .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
-                .setWallTimeMs(System.currentTimeMillis())
+                .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startedNanos))
+                .setWallTimeMs(time.millis())
                 .setDraining(nodeDrain.isDraining())
                 .setSessions(nodeDrain.sessions())
                 .setDiskFreeBytes(nodes.self().disk().freeBytes())

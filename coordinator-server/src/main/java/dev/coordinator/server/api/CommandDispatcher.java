@@ -14,10 +14,10 @@ import dev.coordinator.server.replication.AdmissionPolicy;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.time.Time;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /** Submits validated commands to the log, and responds with their results or errors. */
 final class CommandDispatcher {
@@ -142,9 +142,9 @@ final class CommandDispatcher {
         private final LimitMeter meter;
 
         /** @param perSecond 0: unlimited */
-        RequestRateLimiter(int perSecond, LongSupplier nanos, LimitMeter meter) {
+        RequestRateLimiter(int perSecond, LimitMeter meter, Time time) {
             this.perSecond = perSecond;
-            this.rateLimiter = new RateLimiter(Math.max(1, perSecond), perSecond, nanos);
+            this.rateLimiter = new RateLimiter(Math.max(1, perSecond), perSecond, time);
             this.meter = meter;
         }
 

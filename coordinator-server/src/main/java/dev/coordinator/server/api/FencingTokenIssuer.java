@@ -4,10 +4,10 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.signing.TokenSigner;
 import dev.coordinator.server.signing.TokenSigner.FencingClaims;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.SessionRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Issues fencing tokens for check-ins that request one. A token is signed only after the lease was committed and
@@ -19,11 +19,11 @@ final class FencingTokenIssuer {
             "at most " + FencingClaims.MAX_AUDIENCE_CHARACTERS + " characters, each of them one that a URI may have";
 
     private final TokenSigner signer;
-    private final LongSupplier wallMillis;
+    private final Time time;
 
-    FencingTokenIssuer(TokenSigner signer, LongSupplier wallMillis) {
+    FencingTokenIssuer(TokenSigner signer, Time time) {
         this.signer = signer;
-        this.wallMillis = wallMillis;
+        this.time = time;
     }
 
     /**
@@ -56,7 +56,7 @@ final class FencingTokenIssuer {
 
     /** Must be called when the check-in arrives. */
     TokenRequest tokenRequest(String audience) {
-        return audience.isEmpty() ? TokenRequest.NOTHING : new TokenRequest(audience, wallMillis.getAsLong());
+        return audience.isEmpty() ? TokenRequest.NOTHING : new TokenRequest(audience, time.millis());
     }
 
     TokenRequest tokenRequest(SessionRequest request) {

@@ -12,6 +12,7 @@ import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.api.Caller.CallOrigin;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -60,6 +61,7 @@ final class GrpcServer {
     private final List<ServerServiceDefinition> services;
     private final GrpcLimits clientLimits;
     private final ConnectionAcceptLimiter connectionAcceptLimiter;
+    private final Time time;
     private Optional<UnixSocketFile> file = Optional.empty();
 
     private GrpcServer(
@@ -67,9 +69,12 @@ final class GrpcServer {
             EventLoops loops,
             CallExecutors executors,
             ListenerLimits listenerLimits,
-            List<ServerServiceDefinition> services) {
+            List<ServerServiceDefinition> services,
+            Time time) {
+        this.time = time;
         this.clientLimits = new GrpcLimits(limits.maxConnections(), listenerLimits, executors);
-        this.connectionAcceptLimiter = new ConnectionAcceptLimiter("grpc", limits.maxConnections(), listenerLimits);
+        this.connectionAcceptLimiter =
+                new ConnectionAcceptLimiter("grpc", limits.maxConnections(), listenerLimits, time);
         this.limits = limits;
         this.loops = loops;
         this.services = services;
@@ -87,9 +92,10 @@ final class GrpcServer {
             TlsHandshakes handshakes,
             CallExecutors executors,
             ListenerLimits listenerLimits,
-            List<ServerServiceDefinition> services)
+            List<ServerServiceDefinition> services,
+            Time time)
             throws IOException {
-        GrpcServer server = new GrpcServer(settings.limits(), loops, executors, listenerLimits, services);
+        GrpcServer server = new GrpcServer(settings.limits(), loops, executors, listenerLimits, services, time);
         try {
             server.listen(settings.tcp(), settings.tls(), handshakes);
             if (settings.unix().isPresent()) {
@@ -189,9 +195,9 @@ final class GrpcServer {
 
     /** @param grace how long pending calls may take after {@link #drain}; after that they are cancelled */
     void close(Duration grace) throws InterruptedException {
-        long end = System.nanoTime() + grace.toNanos();
+        long end = time.nanoTime() + grace.toNanos();
         for (Server server : servers) {
-            if (!server.awaitTermination(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+            if (!server.awaitTermination(Math.max(0, end - time.nanoTime()), TimeUnit.NANOSECONDS)) {
                 server.shutdownNow();
                 server.awaitTermination(KILL_MILLIS, TimeUnit.MILLISECONDS);
             }

@@ -11,6 +11,7 @@ import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.gateway.http.TlsFrontend;
 import dev.coordinator.server.api.Caller.CallOrigin;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -58,7 +59,8 @@ final class HttpServer {
             List<ServerServiceDefinition> services,
             List<LocalRoute> localRoutes,
             LongPolls longPolls,
-            ListenerLimits listenerLimits)
+            ListenerLimits listenerLimits,
+            Time time)
             throws IOException {
         String name = UUID.randomUUID().toString();
         Server server = InProcessServerBuilder.forName(name)
@@ -76,7 +78,8 @@ final class HttpServer {
                     localRoutes,
                     longPolls,
                     tls.map(listener -> secure(listener, handshakes)).orElse(TlsFrontend.NONE),
-                    listenerLimits);
+                    listenerLimits,
+                    time);
             return new HttpServer(server, channel, gateway, longPolls);
         } catch (IOException | RuntimeException e) {
             channel.shutdownNow();

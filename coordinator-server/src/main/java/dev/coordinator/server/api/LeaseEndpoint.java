@@ -5,6 +5,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -36,7 +37,8 @@ final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
             FencingTokenIssuer tokenIssuer,
             NudgeDispatcher nudges,
             AuthInterceptor authInterceptor,
-            LimitMeter meter) {}
+            LimitMeter meter,
+            Time time) {}
 
     LeaseEndpoint(CheckInServices services, ApiLimits limits, CallExecutors executors) {
         this.services = services;

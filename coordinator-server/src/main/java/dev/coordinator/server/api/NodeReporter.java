@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.ActivityPeriod;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.NodeReport;
@@ -31,12 +32,19 @@ final class NodeReporter {
     private final ClusterContext nodes;
     private final ActivityLog activity;
     private final IntFunction<StatusResponse> status;
+    private final Time time;
     private Optional<NodeReport> own = Optional.empty();
     private long lastCheckIns = -1;
     private long lastNanos;
 
     /** @param status of this node, given the active version of the rules */
-    NodeReporter(StateReader reader, ClusterContext nodes, ActivityLog activity, IntFunction<StatusResponse> status) {
+    NodeReporter(
+            StateReader reader,
+            ClusterContext nodes,
+            ActivityLog activity,
+            IntFunction<StatusResponse> status,
+            Time time) {
+        this.time = time;
         this.reader = reader;
         this.nodes = nodes;
         this.activity = activity;
@@ -86,10 +94,10 @@ final class NodeReporter {
     }
 
     private synchronized void sample(long checkIns, String leader) {
-        long nanos = System.nanoTime();
+        long nanos = time.nanoTime();
         if (lastCheckIns >= 0) {
             activity.sample(ActivityPeriod.newBuilder()
-                    .setEndMs(System.currentTimeMillis())
+                    .setEndMs(time.millis())
                     .setLengthMs((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos - lastNanos)))
                     // The count starts again when a snapshot replaces the state.
                     .setCheckIns((int) Math.max(0, checkIns - lastCheckIns))

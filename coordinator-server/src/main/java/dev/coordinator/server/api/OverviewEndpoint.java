@@ -18,6 +18,7 @@ import dev.coordinator.server.api.text.PreviewText;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.FoundPool;
 import dev.coordinator.v1.GetActivityRequest;
 import dev.coordinator.v1.GetActivityResponse;
@@ -51,6 +52,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
     private final NodeReporter reporter;
     private final CallExecutors executors;
     private final RequiredPools required;
+    private final Time time;
 
     OverviewEndpoint(
             StateAccess state,
@@ -58,10 +60,12 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
             ChangePublisher changes,
             NodeReporter reporter,
             CallExecutors executors,
-            RequiredPools required) {
+            RequiredPools required,
+            Time time) {
+        this.time = time;
         this.state = state;
         this.queries = queries;
-        this.scanner = new PoolScanner(state.stateReader());
+        this.scanner = new PoolScanner(state.stateReader(), time);
         this.changes = changes;
         this.reporter = reporter;
         this.executors = executors;
@@ -95,7 +99,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
         FieldViolations violations = new FieldViolations();
         ReadConsistency consistency =
                 ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        PoolSearch.parse(request, required, violations)
+        PoolSearch.parse(request, required, time.millis(), violations)
                 .ifValid(responder, search -> scan(consistency, search, responder, () -> sendPage(search, responder)));
     }
 
@@ -108,13 +112,13 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
                         .toList(),
                 responder,
                 (logIndex, pools) -> {
-                    long now = System.currentTimeMillis();
+                    long now = time.millis();
                     SearchPoolsResponse.Builder response = SearchPoolsResponse.newBuilder()
                             .setNextPageToken(search.nextPageToken())
                             .addAllCounts(search.counts())
                             .setWallTimeMs(now);
                     pools.forEach(pool -> response.addPools(FoundPool.newBuilder()
-                            .setPool(PoolProtoMapper.pool(pool.view(), required))
+                            .setPool(PoolProtoMapper.pool(pool.view(), required, now))
                             .addAllTerms(Terms.of(pool.view(), pool.history(), TERMS_OF_A_ROW, now))));
                     return response.build();
                 });
@@ -141,8 +145,8 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
                                 (logIndex, pool) -> timeline(pool, mayReadCheckpoints)));
     }
 
-    private static GetTimelineResponse timeline(PoolWithHistory pool, boolean mayReadCheckpoints) {
-        long now = System.currentTimeMillis();
+    private GetTimelineResponse timeline(PoolWithHistory pool, boolean mayReadCheckpoints) {
+        long now = time.millis();
         return GetTimelineResponse.newBuilder()
                 .setMayReadCheckpoints(mayReadCheckpoints)
                 .addAllTerms(Terms.of(pool.view(), pool.history(), Integer.MAX_VALUE, now))

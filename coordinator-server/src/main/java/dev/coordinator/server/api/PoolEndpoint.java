@@ -12,6 +12,7 @@ import dev.coordinator.server.api.ResultPage.PageRequest;
 import dev.coordinator.server.api.WatchManager.WatchParameters;
 import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -47,13 +48,16 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     private final WatchManager watches;
     private final CallExecutors executors;
     private final RequiredPools required;
+    private final Time time;
 
     PoolEndpoint(
             QueryExecutor queries,
             CommandDispatcher commands,
             WatchManager watches,
             CallExecutors executors,
-            RequiredPools required) {
+            RequiredPools required,
+            Time time) {
+        this.time = time;
         this.required = required;
         this.queries = queries;
         this.commands = commands;
@@ -78,7 +82,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                 machine -> machine.view(name),
                                 responder,
                                 (logIndex, view) -> GetPoolResponse.newBuilder()
-                                        .setPool(PoolProtoMapper.pool(view, required))
+                                        .setPool(PoolProtoMapper.pool(view, required, time.millis()))
                                         .setLogIndex(logIndex)
                                         .build()));
     }
@@ -103,7 +107,7 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                             views,
                                             page.size(),
                                             view -> caller.mayRead(view.name().value()),
-                                            view -> PoolProtoMapper.pool(view, required),
+                                            view -> PoolProtoMapper.pool(view, required, time.millis()),
                                             view -> view.name().value());
                                     return ListPoolsResponse.newBuilder()
                                             .addAllPools(cut.messages())
@@ -221,7 +225,8 @@ final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                                         LeaseStateMachine.from(pool)
                                                 .explain(name)
                                                 .orElseThrow(),
-                                        required)));
+                                        required,
+                                        time.millis())));
     }
 
     @Override

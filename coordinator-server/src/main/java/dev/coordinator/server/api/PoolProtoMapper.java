@@ -37,7 +37,7 @@ final class PoolProtoMapper {
 
     private PoolProtoMapper() {}
 
-    static Pool pool(PoolView view, RequiredPools required) {
+    static Pool pool(PoolView view, RequiredPools required, long nowMillis) {
         Pool.Builder pool = Pool.newBuilder()
                 .setName(view.name().value())
                 .setState(EnumProtoMapper.state(view.leaseState()))
@@ -56,8 +56,8 @@ final class PoolProtoMapper {
                 .setGrantsNothingForMs(Math.max(0, view.grantsNothingForMillis()))
                 .setPaused(view.pause().isPresent())
                 .addAllFindings(
-                        PoolFindings.of(view, required.contains(view.name().value()), System.currentTimeMillis()));
-        JobStatus.allOf(view, System.currentTimeMillis()).forEach(status -> pool.addJobs(status.job()));
+                        PoolFindings.of(view, required.contains(view.name().value()), nowMillis));
+        JobStatus.allOf(view, nowMillis).forEach(status -> pool.addJobs(status.job()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
@@ -132,8 +132,8 @@ final class PoolProtoMapper {
                 .build();
     }
 
-    static ExplainResponse explanation(long logIndex, Explanation explanation, RequiredPools required) {
-        Pool pool = pool(explanation.pool(), required);
+    static ExplainResponse explanation(long logIndex, Explanation explanation, RequiredPools required, long nowMillis) {
+        Pool pool = pool(explanation.pool(), required, nowMillis);
         ExplainResponse.Builder message = ExplainResponse.newBuilder()
                 .setPool(pool)
                 .addAllText(ExplanationText.of(explanation, pool.getFindingsList()))

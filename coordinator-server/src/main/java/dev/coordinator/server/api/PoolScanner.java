@@ -7,11 +7,10 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +34,12 @@ final class PoolScanner {
     private static final int INSTANCES_PER_PAGE = 5_000;
 
     private final StateReader reader;
+    private final Time time;
     private List<Request> waiting = new ArrayList<>();
     private boolean isBusy;
 
-    PoolScanner(StateReader reader) {
+    PoolScanner(StateReader reader, Time time) {
+        this.time = time;
         this.reader = reader;
     }
 
@@ -100,7 +101,7 @@ final class PoolScanner {
 
         private final List<Request> requests;
         private final boolean withInstances;
-        private final long beganNanos = System.nanoTime();
+        private final long beganNanos = time.nanoTime();
 
         Pass(List<Request> requests) {
             this.requests = requests;
@@ -156,9 +157,7 @@ final class PoolScanner {
         }
 
         private void end(Consumer<Request> respond) {
-            long pauseNanos = (System.nanoTime() - beganNanos) / 2;
-            CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(PoolScanner.this::startPass);
+            var unused = time.schedule(time.since(beganNanos).dividedBy(2), PoolScanner.this::startPass);
             requests.forEach(respond);
         }
     }

@@ -48,7 +48,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
     private final Optional<SortKey> after;
     private final Comparator<SortKey> order;
     private final RequiredPools required;
-    private final long wallMillis = System.currentTimeMillis();
+    private final long wallMillis;
     private final int[] counts = new int[PoolCondition.values().length];
     private final NavigableMap<SortKey, PoolView> page;
     private boolean hasMore;
@@ -61,7 +61,8 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
         }
     }
 
-    private PoolSearch(SearchPoolsRequest request, Optional<SortKey> after, RequiredPools required) {
+    private PoolSearch(SearchPoolsRequest request, Optional<SortKey> after, RequiredPools required, long wallMillis) {
+        this.wallMillis = wallMillis;
         this.request = request;
         this.query = request.getQuery().toLowerCase(Locale.ROOT);
         this.label = LabelFilter.parse(request.getLabel());
@@ -73,7 +74,8 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
         this.page = new TreeMap<>(order);
     }
 
-    static Validated<PoolSearch> parse(SearchPoolsRequest request, RequiredPools required, FieldViolations violations) {
+    static Validated<PoolSearch> parse(
+            SearchPoolsRequest request, RequiredPools required, long wallMillis, FieldViolations violations) {
         violations.requireText("query", request.getQuery(), MAX_QUERY);
         violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
         violations.require(
@@ -90,7 +92,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
                         instanceof Validated.Valid<PageRequest<SortKey>> valid
                 ? valid.value().after()
                 : Optional.empty();
-        return violations.validated(() -> new PoolSearch(request, after, required));
+        return violations.validated(() -> new PoolSearch(request, after, required, wallMillis));
     }
 
     @Override

@@ -66,7 +66,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.onClose = onClose;
         this.executor = executor;
         this.observer = observer;
-        this.instances = new SessionInstances(services.nudges(), this, maxInstances);
+        this.instances = new SessionInstances(services.nudges(), this, maxInstances, services.time());
         this.caller = Caller.current();
         this.quotaKey = caller.quotaKey();
         this.isNextPatient = caller.origin().isPatient();

@@ -5,6 +5,7 @@ import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
+import dev.coordinator.time.Time;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.util.HashMap;
@@ -19,10 +20,12 @@ final class SessionInstances {
     private final NudgeDispatcher nudges;
     private final NudgeListener session;
     private final int maxInstances;
+    private final Time time;
     private final Map<InstanceKey, SessionInstance> instances = new HashMap<>();
     private final LongObjectMap<SessionInstance> byHandle = new LongObjectHashMap<>();
 
-    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max) {
+    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, Time time) {
+        this.time = time;
         this.nudges = nudges;
         this.session = session;
         this.maxInstances = max;
@@ -67,7 +70,7 @@ final class SessionInstances {
             }
             assignHandle(instance, handle);
         }
-        instance.checkInAnswered(System.nanoTime(), next);
+        instance.checkInAnswered(time.nanoTime(), next);
         if (!instance.isSubscribed()) {
             subscribe(instance, logIndex);
         }
@@ -96,7 +99,7 @@ final class SessionInstances {
         SessionInstance instance = command instanceof Command.Renewal renewal
                 ? byHandle.get(renewal.renewalHandle().number())
                 : null;
-        return instance == null || !instance.isOnTime(System.nanoTime());
+        return instance == null || !instance.isOnTime(time.nanoTime());
     }
 
     /** Replaces the handle of an instance; 0: none. */

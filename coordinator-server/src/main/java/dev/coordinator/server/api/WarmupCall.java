@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.SessionRequest;
@@ -23,21 +24,22 @@ public final class WarmupCall {
     private WarmupCall() {}
 
     /** Whether the node has responded in time. */
-    public static boolean checkIn(String host, int port, Duration timeout) throws InterruptedException {
-        return checkIn(host, port, InsecureChannelCredentials.create(), timeout);
+    public static boolean checkIn(String host, int port, Duration timeout, Time time) throws InterruptedException {
+        return checkIn(host, port, InsecureChannelCredentials.create(), timeout, time);
     }
 
     /** The same with mutual TLS. */
-    public static boolean checkIn(String host, int port, Path authority, Path certificate, Path key, Duration timeout)
+    public static boolean checkIn(
+            String host, int port, Path authority, Path certificate, Path key, Duration timeout, Time time)
             throws IOException, InterruptedException {
         ChannelCredentials tls = TlsChannelCredentials.newBuilder()
                 .trustManager(authority.toFile())
                 .keyManager(certificate.toFile(), key.toFile())
                 .build();
-        return checkIn(host, port, tls, timeout);
+        return checkIn(host, port, tls, timeout, time);
     }
 
-    private static boolean checkIn(String host, int port, ChannelCredentials credentials, Duration timeout)
+    private static boolean checkIn(String host, int port, ChannelCredentials credentials, Duration timeout, Time time)
             throws InterruptedException {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(host, port, credentials).build();
@@ -47,7 +49,7 @@ public final class WarmupCall {
             CheckInRequest.Builder request = CheckInRequest.newBuilder().setPool("training");
             var unused = leases.checkIn(request.setInstanceId("b").build());
             BlockingClientCall<SessionRequest, SessionResponse> session = leases.session();
-            request.setInstanceId("c" + port).setIncarnation(1).setSeq(System.currentTimeMillis());
+            request.setInstanceId("c" + port).setIncarnation(1).setSeq(time.millis());
             return session.write(SessionRequest.newBuilder()
                             .setId(1)
                             .setCheckIn(request)

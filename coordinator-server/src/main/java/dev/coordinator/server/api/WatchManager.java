@@ -19,6 +19,7 @@ import dev.coordinator.server.watch.WatchHub.WatchFilter;
 import dev.coordinator.server.watch.Watcher;
 import dev.coordinator.server.watch.Watcher.PageReader;
 import dev.coordinator.server.watch.Watcher.WatchMessage;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Resync;
 import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
@@ -37,8 +38,10 @@ final class WatchManager {
     private final FairQuota quota;
     private final LimitMeter meter;
     private final RequiredPools required;
+    private final Time time;
 
-    WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter, RequiredPools required) {
+    WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter, RequiredPools required, Time time) {
+        this.time = time;
         this.required = required;
         this.quota = new FairQuota(hub.maxWatches());
         this.meter = meter;
@@ -50,12 +53,19 @@ final class WatchManager {
         Caller caller = Caller.current();
         String sender = caller.quotaKey().name();
         boolean hasPlace = quota.tryAcquire(sender);
-        WatchResponseStream stream =
-                new WatchResponseStream(queries, required, target.filter(), caller, observer, meter, () -> {
+        WatchResponseStream stream = new WatchResponseStream(
+                queries,
+                required,
+                target.filter(),
+                caller,
+                observer,
+                meter,
+                () -> {
                     if (hasPlace) {
                         quota.release(sender);
                     }
-                });
+                },
+                time);
         stream.start();
         Optional<Watch> watch = hasPlace ? hub.subscribe(target.filter(), target.cursor(), stream) : Optional.empty();
         if (watch.isPresent()) {
@@ -79,6 +89,7 @@ final class WatchManager {
         private final ServerCallStreamObserver<WatchResponse> observer;
         private final LimitMeter meter;
         private final Runnable onClose;
+        private final Time time;
         private @Nullable Watch watch;
         private boolean ended;
 
@@ -96,7 +107,9 @@ final class WatchManager {
                 Caller caller,
                 ServerCallStreamObserver<WatchResponse> observer,
                 LimitMeter meter,
-                Runnable whenOver) {
+                Runnable whenOver,
+                Time time) {
+            this.time = time;
             this.meter = meter;
             this.onClose = whenOver;
             this.queries = queries;
@@ -181,7 +194,7 @@ final class WatchManager {
                         .build();
             }
             if (message instanceof WatchMessage.CurrentState present) {
-                return response.setPool(PoolProtoMapper.pool(present.pool(), required))
+                return response.setPool(PoolProtoMapper.pool(present.pool(), required, time.millis()))
                         .build();
             }
             if (message instanceof WatchMessage.Synced) {

@@ -8,13 +8,12 @@ import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
+import dev.coordinator.time.Time;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +27,7 @@ public final class AccessControl {
     private static final int MAX_NAMES_SHOWN = 20;
 
     private final Path file;
-    private final InstantSource clock;
+    private final Time time;
     private final AccessMeter meter;
     private final RateLimiter failureLimiter;
     private final RateLimiter denialLimiter;
@@ -37,16 +36,15 @@ public final class AccessControl {
     private final RemoteKeySets remoteKeySets;
     private volatile AccessPolicy policy;
 
-    private AccessControl(Path file, InstantSource clock, LongSupplier nanos, AccessMeter meter)
-            throws ConfigurationException {
+    private AccessControl(Path file, AccessMeter meter, Time time) throws ConfigurationException {
         this.file = file;
-        this.clock = clock;
+        this.time = time;
         this.meter = meter;
-        this.failureLimiter = RateLimiter.ofFailures(nanos);
-        this.denialLimiter = RateLimiter.ofFailures(nanos);
-        this.signatureLimiter = new SignatureRateLimiter(nanos);
-        this.rules = new ReloadedFiles<>(files -> AccessRulesParser.read(file, files, clock), clock);
-        this.remoteKeySets = new RemoteKeySets(nanos, this::renewPolicy);
+        this.failureLimiter = RateLimiter.ofFailures(time);
+        this.denialLimiter = RateLimiter.ofFailures(time);
+        this.signatureLimiter = new SignatureRateLimiter(time);
+        this.rules = new ReloadedFiles<>(files -> AccessRulesParser.read(file, files, time), time);
+        this.remoteKeySets = new RemoteKeySets(this::renewPolicy, time);
         this.policy = new AccessPolicy(
                 rules.value(), remoteKeySets.retain(rules.value().issuers().values()), signatureLimiter);
         meter.fileChecked(true);
@@ -56,12 +54,10 @@ public final class AccessControl {
     /**
      * Reads the rules. Fetches no keys before {@link #tick} or the first token.
      *
-     * @param nanos a monotonic clock
      * @throws ConfigurationException if the file is invalid; the message lists every problem with its line
      */
-    public static AccessControl open(Path file, InstantSource clock, LongSupplier nanos, AccessMeter meter)
-            throws ConfigurationException {
-        return new AccessControl(file, clock, nanos, meter);
+    public static AccessControl open(Path file, AccessMeter meter, Time time) throws ConfigurationException {
+        return new AccessControl(file, meter, time);
     }
 
     /** The access file and the files that it names. Only for the thread that calls {@link #tick}. */
@@ -166,7 +162,7 @@ public final class AccessControl {
     }
 
     long nowMillis() {
-        return clock.millis();
+        return time.millis();
     }
 
     /** Result of {@link AccessControl#authenticate}. */

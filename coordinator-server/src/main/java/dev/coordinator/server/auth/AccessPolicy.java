@@ -10,6 +10,7 @@ import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.auth.KeySetSource.KeyFile;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
 import dev.coordinator.server.config.Glob;
+import dev.coordinator.time.Time;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -375,8 +375,8 @@ final class AccessPolicy {
             }
         };
 
-        SignatureRateLimiter(LongSupplier nanos) {
-            this.failures = RateLimiter.ofFailures(nanos);
+        SignatureRateLimiter(Time time) {
+            this.failures = RateLimiter.ofFailures(time);
         }
 
         /** Whether a token from this source may be checked now. */

@@ -17,12 +17,12 @@ import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.outbound.TrustedAuthorities;
+import dev.coordinator.time.Time;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,16 +74,16 @@ final class AccessRulesParser {
     /** Entries of {@code revoked} that match no principal. */
     private final List<String> unknownRevoked = new ArrayList<>();
 
-    private final InstantSource clock;
+    private final Time time;
 
     /** The access file; relative paths begin in its folder. */
     private Path file = Path.of("");
 
     /** @param keyFiles reads a key file; throws IllegalArgumentException that says what the file must be */
-    AccessRulesParser(ConfigErrors errors, Function<Path, String> keyFiles, InstantSource clock) {
+    AccessRulesParser(ConfigErrors errors, Function<Path, String> keyFiles, Time time) {
         this.errors = errors;
         this.keyFiles = keyFiles;
-        this.clock = clock;
+        this.time = time;
     }
 
     /**
@@ -91,9 +91,9 @@ final class AccessRulesParser {
      *
      * @throws ConfigurationException with all problems, in the order of the file
      */
-    static AccessRules read(Path path, FileReader files, InstantSource clock) throws ConfigurationException {
+    static AccessRules read(Path path, FileReader files, Time time) throws ConfigurationException {
         ConfigErrors errors = new ConfigErrors(path.toString());
-        AccessRulesParser parser = new AccessRulesParser(errors, file -> readKeyFile(path, file, files), clock);
+        AccessRulesParser parser = new AccessRulesParser(errors, file -> readKeyFile(path, file, files), time);
         parser.file = path;
         Optional<AccessRules> accessRules = YamlFile.read(path, files, errors).flatMap(parser::parse);
         errors.throwIfAny();
@@ -256,7 +256,7 @@ final class AccessRulesParser {
         Duration skew =
                 section.optional("clock_skew", AccessRulesParser::parseSkew).orElse(DEFAULT_SKEW);
         if (issuer.isPresent() && audience.isPresent() && keys.isPresent()) {
-            TokenIssuer made = new TokenIssuer(issuer.get(), audience.get(), keys.get(), name, skew, clock);
+            TokenIssuer made = new TokenIssuer(issuer.get(), audience.get(), keys.get(), name, skew, time);
             if (issuers.put(issuer.get(), made) != null) {
                 section.addProblem("issuer", issuer.get() + " is listed twice");
             }

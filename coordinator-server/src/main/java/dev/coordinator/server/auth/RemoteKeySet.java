@@ -6,6 +6,7 @@ import dev.coordinator.server.outbound.OutboundClient;
 import dev.coordinator.server.outbound.OutboundFailures;
 import dev.coordinator.server.outbound.OutboundResponse;
 import dev.coordinator.server.outbound.TrustedAuthorities;
+import dev.coordinator.time.Time;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class RemoteKeySet {
     private static final int MAX_UNKNOWN_KEYS = 256;
 
     private final KeyUrl source;
-    private final LongSupplier nanos;
+    private final Time time;
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final Runnable onChange;
@@ -53,17 +53,17 @@ final class RemoteKeySet {
     RemoteKeySet(
             KeyUrl source,
             Optional<IssuerKeys> known,
-            LongSupplier nanos,
             Executor executor,
             ScheduledExecutorService timer,
-            Runnable onChange) {
+            Runnable onChange,
+            Time time) {
         this.source = source;
         this.keys = known;
-        this.nanos = nanos;
+        this.time = time;
         this.executor = executor;
         this.timer = timer;
         this.onChange = onChange;
-        this.dueNanos = nanos.getAsLong();
+        this.dueNanos = time.nanoTime();
         this.earlyNotBeforeNanos = dueNanos;
     }
 
@@ -94,7 +94,7 @@ final class RemoteKeySet {
     }
 
     synchronized void fetchIfDue() {
-        long now = nanos.getAsLong();
+        long now = time.nanoTime();
         boolean isEarly = wantedEarly && now - earlyNotBeforeNanos >= 0;
         if (fetching || (!isEarly && now - dueNanos < 0)) {
             return;
@@ -126,7 +126,7 @@ final class RemoteKeySet {
         fetching = false;
         lastSuccessful = succeeded ? started : lastSuccessful;
         long refresh = source.refresh().toNanos();
-        dueNanos = nanos.getAsLong() + (succeeded ? refresh : Math.min(refresh, PAUSE.toNanos()));
+        dueNanos = time.nanoTime() + (succeeded ? refresh : Math.min(refresh, PAUSE.toNanos()));
     }
 
     /** Runs the request on this thread. So a name lookup that hangs delays the next fetch, and threads can't pile up. */
@@ -135,7 +135,12 @@ final class RemoteKeySet {
                 Map.of("Accept", "application/json, application/jwk-set+json, */*", "User-Agent", "coordinator"));
         source.tokenFile().ifPresent(file -> headers.put("Authorization", "Bearer " + readToken(file)));
         try (OutboundClient client = new OutboundClient(
-                source.url(), source.authorities().map(TrustedAuthorities::parse), TIMEOUT, Runnable::run, timer)) {
+                source.url(),
+                source.authorities().map(TrustedAuthorities::parse),
+                TIMEOUT,
+                Runnable::run,
+                timer,
+                time)) {
             return parse(client.get(headers, BoundedTextFile.MAX_BYTES).join());
         }
     }

@@ -2,6 +2,7 @@ package dev.coordinator.server.auth;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
+import dev.coordinator.time.Time;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -9,10 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Key sets of all issuers that have a URL. They outlive a reload of the access file. Their threads end when they are
@@ -20,15 +19,15 @@ import java.util.function.LongSupplier;
  */
 final class RemoteKeySets {
 
-    private final LongSupplier nanos;
+    private final Time time;
     private final Runnable onChange;
     private final ExecutorService fetching;
-    private final ScheduledThreadPoolExecutor timer;
+    private final ScheduledExecutorService timer;
     private Map<KeyUrl, RemoteKeySet> sets = Map.of();
 
     /** @param onChange runs after the keys of an issuer have changed */
-    RemoteKeySets(LongSupplier nanos, Runnable onChange) {
-        this.nanos = nanos;
+    RemoteKeySets(Runnable onChange, Time time) {
+        this.time = time;
         this.onChange = onChange;
         ThreadFactory threads = new ThreadFactoryBuilder()
                 .setDaemon(true)
@@ -36,10 +35,7 @@ final class RemoteKeySets {
                 .build();
         // Each key set has at most one task, so the number of issuers limits the threads.
         fetching = Executors.newCachedThreadPool(threads);
-        timer = new ScheduledThreadPoolExecutor(1, threads);
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
-        timer.allowCoreThreadTimeOut(true);
+        timer = time.newScheduler(threads);
     }
 
     /** Returns the key sets of these issuers, and drops all others. An issuer whose URL stays keeps its keys. */
@@ -60,7 +56,7 @@ final class RemoteKeySets {
                         && old.getKey().url().equals(source.url()))
                 .flatMap(old -> old.getValue().keys().stream())
                 .findFirst();
-        return new RemoteKeySet(source, known, nanos, fetching, timer, onChange);
+        return new RemoteKeySet(source, known, fetching, timer, onChange, time);
     }
 
     /** Starts the fetches that are due. */

@@ -6,9 +6,9 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
+import dev.coordinator.time.Time;
 import java.text.ParseException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +29,7 @@ final class TokenIssuer {
     private final DefaultJWTClaimsVerifier<?> claims;
 
     /** @param name template for the principal's name, which refers to claims of the token */
-    TokenIssuer(
-            String issuer,
-            String audience,
-            KeySetSource keySource,
-            NameTemplate name,
-            Duration skew,
-            InstantSource clock) {
+    TokenIssuer(String issuer, String audience, KeySetSource keySource, NameTemplate name, Duration skew, Time time) {
         this.keySource = keySource;
         this.name = name;
         this.skew = skew;
@@ -44,7 +38,7 @@ final class TokenIssuer {
                         audience, new JWTClaimsSet.Builder().issuer(issuer).build(), Set.of("exp")) {
                     @Override
                     protected Date currentTime() {
-                        return Date.from(clock.instant());
+                        return Date.from(time.instant());
                     }
                 };
         claims.setMaxClockSkew((int) skew.toSeconds());

@@ -5,11 +5,11 @@ import com.google.common.hash.Hashing;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.common.io.BoundedTextFile.UnreadableException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.time.Time;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ public final class ReloadedFiles<T> {
     private static final int FINGERPRINT_DIGITS = 12;
 
     private final FileParser<T> parser;
-    private final InstantSource clock;
+    private final Time time;
     private Map<Path, FileContent> lastRead;
     private Map<Path, FileContent> loaded;
     private volatile T value;
@@ -72,14 +72,14 @@ public final class ReloadedFiles<T> {
      *
      * @throws ConfigurationException if they can't be used; says which, and why
      */
-    public ReloadedFiles(FileParser<T> parser, InstantSource clock) throws ConfigurationException {
+    public ReloadedFiles(FileParser<T> parser, Time time) throws ConfigurationException {
         this.parser = parser;
-        this.clock = clock;
+        this.time = time;
         FileReader files = new FileReader();
         this.value = parser.parse(files);
         this.loaded = files.contents;
         this.lastRead = loaded;
-        this.status = new ReloadStatus(clock.instant(), Optional.empty());
+        this.status = new ReloadStatus(time.instant(), Optional.empty());
     }
 
     /** The files from which the value was made. Only for the thread that calls {@link #tick}. */
@@ -138,7 +138,7 @@ public final class ReloadedFiles<T> {
             }
             value = next;
             loaded = lastRead;
-            status = new ReloadStatus(clock.instant(), Optional.empty());
+            status = new ReloadStatus(time.instant(), Optional.empty());
             return ReloadResult.RELOADED;
         } catch (ConfigurationException unusable) {
             return reject(files, String.valueOf(unusable.getMessage()));
@@ -153,7 +153,7 @@ public final class ReloadedFiles<T> {
         if (status.failure().filter(known -> known.why().equals(why)).isPresent()) {
             return ReloadResult.UNCHANGED;
         }
-        status = new ReloadStatus(status.loaded(), Optional.of(new ReloadStatus.Failure(clock.instant(), why)));
+        status = new ReloadStatus(status.loaded(), Optional.of(new ReloadStatus.Failure(time.instant(), why)));
         return ReloadResult.REJECTED;
     }
 

@@ -18,6 +18,7 @@ import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -32,6 +33,7 @@ import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -61,29 +62,25 @@ public final class DnsServer implements AutoCloseable {
     /** An election is usually over by then, and clients wait longer. */
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long RETRY_MILLIS = 100;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final DnsZone zone;
     private final Optional<AccessControl> access;
     private final StateReader stateReader;
     private final Consumer<Enum<?>> meter;
-    private final LongSupplier nanos;
+    private final Time time;
     private final QueryLimiter queryLimiter;
     private final AtomicInteger pending = new AtomicInteger();
     private final EventLoops loops = EventLoops.start("coordinator-dns", 1);
 
     DnsServer(
-            DnsZone zone,
-            Optional<AccessControl> access,
-            StateReader stateReader,
-            Consumer<Enum<?>> meter,
-            LongSupplier nanos) {
+            DnsZone zone, Optional<AccessControl> access, StateReader stateReader, Consumer<Enum<?>> meter, Time time) {
         this.zone = zone;
         this.access = access;
         this.stateReader = stateReader;
         this.meter = meter;
-        this.nanos = nanos;
-        this.queryLimiter = new QueryLimiter(nanos);
+        this.time = time;
+        this.queryLimiter = new QueryLimiter(time);
     }
 
     /**
@@ -101,9 +98,10 @@ public final class DnsServer implements AutoCloseable {
             StateReader stateReader,
             Supplier<List<String>> nodes,
             Consumer<Enum<?>> meter,
-            LimitMeter limits)
+            LimitMeter limits,
+            Time time)
             throws IOException {
-        DnsServer server = new DnsServer(new DnsZone(zone, nodes), access, stateReader, meter, System::nanoTime);
+        DnsServer server = new DnsServer(new DnsZone(zone, nodes), access, stateReader, meter, time);
         try {
             InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
             requireBound(new DatagramListener(
@@ -128,8 +126,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private ServerBootstrap connections(LimitMeter limits) {
-        ConnectionAcceptLimiter acceptLimiter =
-                new ConnectionAcceptLimiter("dns", MAX_CONNECTIONS, new ListenerLimits(new MemoryQuota(0), limits));
+        ConnectionAcceptLimiter acceptLimiter = new ConnectionAcceptLimiter(
+                "dns", MAX_CONNECTIONS, new ListenerLimits(new MemoryQuota(0), limits), time);
         return new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(loops.tcpServerChannels(acceptLimiter))
@@ -178,7 +176,7 @@ public final class DnsServer implements AutoCloseable {
             pending.decrementAndGet();
             reply.accept(DnsAnswer.without(Result.FAILED));
         } else {
-            read(question.get(), nanos.getAsLong() + ELECTION_NANOS, answer -> {
+            read(question.get(), time.nanoTime() + ELECTION_NANOS, answer -> {
                 pending.decrementAndGet();
                 reply.accept(answer);
             });
@@ -215,11 +213,11 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private void read(PoolQuestion question, long retryUntilNanos, Consumer<DnsAnswer> reply) {
-        long beganNanos = nanos.getAsLong();
+        long beganNanos = time.nanoTime();
         stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<MatchingInstance>>>() {
             @Override
             public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
-                long ageMillis = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganNanos) + 1;
+                long ageMillis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - beganNanos) + 1;
                 reply.accept(found.map(instances -> question.answer(instances, ageMillis, zone))
                         .orElseGet(() -> DnsAnswer.without(Result.UNKNOWN_NAME)));
             }
@@ -227,11 +225,10 @@ public final class DnsServer implements AutoCloseable {
             @Override
             public void failed(CommandFailure commandFailure) {
                 if (commandFailure == CommandFailure.NO_LEADER
-                        && nanos.getAsLong() - retryUntilNanos < 0
+                        && time.nanoTime() - retryUntilNanos < 0
                         && !loops.group().isShuttingDown()) {
-                    var unused = loops.group()
-                            .schedule(
-                                    () -> read(question, retryUntilNanos, reply), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    var unused = time.schedule(
+                            RETRY_DELAY, () -> loops.group().execute(() -> read(question, retryUntilNanos, reply)));
                 } else {
                     reply.accept(DnsAnswer.without(Result.FAILED));
                 }
@@ -266,17 +263,17 @@ public final class DnsServer implements AutoCloseable {
         static final int MAX_PER_SECOND = 1_000;
         static final int MAX_SOURCES = 10_000;
 
-        private final LongSupplier nanos;
+        private final Time time;
         private final Map<String, Integer> queries = new HashMap<>();
         private long beganNanos;
 
-        QueryLimiter(LongSupplier nanos) {
-            this.nanos = nanos;
-            this.beganNanos = nanos.getAsLong();
+        QueryLimiter(Time time) {
+            this.time = time;
+            this.beganNanos = time.nanoTime();
         }
 
         boolean tryAcquire(String source) {
-            long now = nanos.getAsLong();
+            long now = time.nanoTime();
             if (now - beganNanos >= TimeUnit.SECONDS.toNanos(1)) {
                 beganNanos = now;
                 queries.clear();

@@ -3,10 +3,10 @@ package dev.coordinator.server.membership;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ public final class DrainLeadershipTransfer {
     private final ClusterMembershipService clusterMembershipService;
     private final BooleanSupplier draining;
     private final Supplier<LogStatus> status;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private long attemptAtNanos;
 
     /** @param draining whether the node is being drained */
@@ -35,20 +35,20 @@ public final class DrainLeadershipTransfer {
             ClusterMembershipService clusterMembershipService,
             BooleanSupplier draining,
             Supplier<LogStatus> status,
-            LongSupplier monotonicNanos) {
+            Time time) {
         this.self = self;
         this.clusterMembershipService = clusterMembershipService;
         this.draining = draining;
         this.status = status;
-        this.monotonicNanos = monotonicNanos;
-        this.attemptAtNanos = monotonicNanos.getAsLong();
+        this.time = time;
+        this.attemptAtNanos = time.nanoTime();
     }
 
     /** To be called periodically. */
     public void tick() {
-        boolean due = monotonicNanos.getAsLong() - attemptAtNanos >= 0;
+        boolean due = time.nanoTime() - attemptAtNanos >= 0;
         if (due && draining.getAsBoolean() && status.get().role() == LogStatus.RaftRole.LEADER) {
-            attemptAtNanos = monotonicNanos.getAsLong() + BETWEEN_ATTEMPTS_NANOS;
+            attemptAtNanos = time.nanoTime() + BETWEEN_ATTEMPTS_NANOS;
             clusterMembershipService.transferLeadership(self, Optional.empty(), DrainLeadershipTransfer::logResult);
         }
     }

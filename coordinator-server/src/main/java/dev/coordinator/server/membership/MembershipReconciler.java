@@ -13,12 +13,12 @@ import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.UpdateCallback;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ public final class MembershipReconciler {
     private final VoterConfiguration voterConfiguration;
     private final Supplier<LogStatus> status;
     private final Executor executor;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<ChangeProgress> changeProgress = Optional.empty();
     private boolean busy;
@@ -59,15 +59,15 @@ public final class MembershipReconciler {
             VoterConfiguration voterConfiguration,
             Supplier<LogStatus> status,
             Executor executor,
-            LongSupplier monotonicNanos) {
+            Time time) {
         this.self = self;
         this.rosterHolder = rosterHolder;
         this.rosterProposer = log;
         this.voterConfiguration = voterConfiguration;
         this.status = status;
         this.executor = executor;
-        this.monotonicNanos = monotonicNanos;
-        this.pauseUntilNanos = monotonicNanos.getAsLong();
+        this.time = time;
+        this.pauseUntilNanos = time.nanoTime();
         this.nextPollNanos = pauseUntilNanos;
     }
 
@@ -107,7 +107,7 @@ public final class MembershipReconciler {
         roster.memberInTransition()
                 .filter(clusterMember -> clusterMember.state() == MemberState.JOINING)
                 .ifPresent(this::pollJoiningNode);
-        if (busy || pauseUntilNanos - monotonicNanos.getAsLong() > 0) {
+        if (busy || pauseUntilNanos - time.nanoTime() > 0) {
             return;
         }
         busy = true;
@@ -205,16 +205,16 @@ public final class MembershipReconciler {
     private void endStep(Optional<String> error) {
         busy = false;
         if (error.isPresent()) {
-            pauseUntilNanos = monotonicNanos.getAsLong() + PAUSE_NANOS;
+            pauseUntilNanos = time.nanoTime() + PAUSE_NANOS;
         }
     }
 
     /** Requests the progress of the joining node if it is due. */
     private void pollJoiningNode(ClusterMember clusterMember) {
-        if (nextPollNanos - monotonicNanos.getAsLong() > 0) {
+        if (nextPollNanos - time.nanoTime() > 0) {
             return;
         }
-        nextPollNanos = monotonicNanos.getAsLong() + POLL_NANOS;
+        nextPollNanos = time.nanoTime() + POLL_NANOS;
         voterConfiguration.requestNodeInfo(
                 clusterMember.raft(),
                 found -> executor.execute(() -> {

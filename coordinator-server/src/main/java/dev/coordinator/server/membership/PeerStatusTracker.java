@@ -5,6 +5,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
+import dev.coordinator.time.Time;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,14 +49,13 @@ public final class PeerStatusTracker {
     private final RosterHolder rosterHolder;
     private final VoterConfiguration voterConfiguration;
     private final LongSupplier committed;
-    private final LongSupplier nanos;
+    private final Time time;
     private final LogDivergenceDetector divergenceDetector;
     private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
     private final AtomicLong lastRound;
 
     /**
      * @param committed the last log entry that this node knows to be committed
-     * @param nanos a monotonic clock
      * @param applied checksum of the log that this node has applied
      * @param onDiverged called once, with the reason, if a majority has applied another log: then this node must
      *     stop
@@ -65,16 +65,16 @@ public final class PeerStatusTracker {
             RosterHolder rosterHolder,
             VoterConfiguration voterConfiguration,
             LongSupplier committed,
-            LongSupplier nanos,
             LogChecksumHistory applied,
-            Consumer<String> onDiverged) {
+            Consumer<String> onDiverged,
+            Time time) {
         this.self = self;
         this.rosterHolder = rosterHolder;
         this.voterConfiguration = voterConfiguration;
         this.committed = committed;
-        this.nanos = nanos;
+        this.time = time;
         this.divergenceDetector = new LogDivergenceDetector(applied, onDiverged);
-        this.lastRound = new AtomicLong(nanos.getAsLong() - INTERVAL_NANOS);
+        this.lastRound = new AtomicLong(time.nanoTime() - INTERVAL_NANOS);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class PeerStatusTracker {
     }
 
     private void requestIfOlderThan(long pauseNanos) {
-        long now = nanos.getAsLong();
+        long now = time.nanoTime();
         long last = lastRound.get();
         if (now - last >= pauseNanos && lastRound.compareAndSet(last, now)) {
             others().stream()
@@ -135,7 +135,7 @@ public final class PeerStatusTracker {
     }
 
     private Map<NodeId, Report> recent() {
-        long now = nanos.getAsLong();
+        long now = time.nanoTime();
         Map<NodeId, Report> recent = new TreeMap<>(reports);
         recent.values().removeIf(report -> report.nodeInfo().isEmpty() || now - report.atNanos() >= REPORT_VALID_NANOS);
         return recent;
@@ -157,11 +157,11 @@ public final class PeerStatusTracker {
      */
     private void request(ClusterMember clusterMember) {
         long before = committed.getAsLong();
-        long asked = nanos.getAsLong();
+        long asked = time.nanoTime();
         voterConfiguration.requestNodeInfo(clusterMember.raft(), found -> {
             Optional<NodeInfo> same = found.filter(info -> info.node().equals(clusterMember.id()));
             long behind = Math.max(0, before - same.map(NodeInfo::lastLogIndex).orElse(before));
-            long now = nanos.getAsLong();
+            long now = time.nanoTime();
             reports.put(clusterMember.id(), new Report(same, behind, now, now - asked));
             if (same.isPresent()) {
                 divergenceDetector.recordReport(clusterMember.id(), checksum(clusterMember, same));

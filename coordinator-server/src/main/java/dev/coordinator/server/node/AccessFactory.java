@@ -9,9 +9,9 @@ import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.metrics.AccessMetrics;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -31,11 +31,11 @@ final class AccessFactory {
      * @param writer writes the audit log, one task after the other; rejects tasks when its queue is full
      * @throws IOException if either fails, with all errors and their places
      */
-    static ApiSecurity open(NodeConfiguration configuration, MetricsRegistry registry, Executor writer)
+    static ApiSecurity open(NodeConfiguration configuration, MetricsRegistry registry, Executor writer, Time time)
             throws IOException {
         AccessMetrics metrics = registry.access();
         AuditLog audit = AuditLog.open(configuration.log().auditFile(), writer, metrics::recordLostAuditLine);
-        Optional<AccessControl> access = rules(configuration, metrics);
+        Optional<AccessControl> access = rules(configuration, metrics, time);
         // Starts to fetch the keys of issuers, so that they have arrived before the first caller.
         access.ifPresent(AccessControl::tick);
         return new ApiSecurity(
@@ -47,11 +47,11 @@ final class AccessFactory {
     }
 
     /** Reads the access file, if there is one. Warns if there is none and other machines can reach the API. */
-    static Optional<AccessControl> rules(NodeConfiguration configuration, AccessMetrics metrics)
+    static Optional<AccessControl> rules(NodeConfiguration configuration, AccessMetrics metrics, Time time)
             throws ConfigurationException {
         Optional<Path> file = configuration.api().access();
         if (file.isPresent()) {
-            return Optional.of(open(file.get(), metrics));
+            return Optional.of(open(file.get(), metrics, time));
         }
         warn(configuration);
         return Optional.empty();
@@ -62,13 +62,13 @@ final class AccessFactory {
      *
      * @throws ConfigurationException if it can't be used, with all errors and their places
      */
-    static List<Path> requireFile(Path access) throws ConfigurationException {
-        return open(access, new MetricsRegistry(ServerVersion.current()).access())
+    static List<Path> requireFile(Path access, Time time) throws ConfigurationException {
+        return open(access, new MetricsRegistry(ServerVersion.current()).access(), time)
                 .files();
     }
 
-    private static AccessControl open(Path access, AccessMetrics metrics) throws ConfigurationException {
-        return AccessControl.open(access, InstantSource.system(), System::nanoTime, metrics);
+    private static AccessControl open(Path access, AccessMetrics metrics, Time time) throws ConfigurationException {
+        return AccessControl.open(access, metrics, time);
     }
 
     private static void warn(NodeConfiguration configuration) {

@@ -8,6 +8,7 @@ import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.RaftNodeConfig;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -57,15 +58,17 @@ final class BootstrapCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
+        Time time = ServerCommand.timeOf(spec);
         if (wait) {
-            check.awaitPermission(loaded, reason -> spec.commandLine().getErr().println(reason));
+            check.awaitPermission(loaded, reason -> spec.commandLine().getErr().println(reason), time);
         }
-        createData(loaded, ifNeeded, check, spec.commandLine().getOut());
+        createData(loaded, ifNeeded, check, spec.commandLine().getOut(), time);
         return ServerExitStatus.OK;
     }
 
     /** @param ifNeeded whether it is no error that this node already has its data directory */
-    static void createData(NodeConfiguration loaded, boolean ifNeeded, NewClusterCheck check, PrintWriter out)
+    static void createData(
+            NodeConfiguration loaded, boolean ifNeeded, NewClusterCheck check, PrintWriter out, Time time)
             throws IOException, InterruptedException {
         String node = loaded.node().id();
         if (ifNeeded
@@ -82,7 +85,7 @@ final class BootstrapCommand implements Callable<Integer> {
                     "cluster.id: " + loaded.cluster().id() + " belongs to a restored cluster. Use this instead:"
                             + " coordinator-server restore --config FILE BACKUP, or configure --restore BACKUP");
         }
-        check.requireNew(loaded, 0);
+        check.requireNew(loaded, 0, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         DataDirectory.bootstrap(loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
         out.printf(
@@ -104,12 +107,12 @@ final class BootstrapCommand implements Callable<Integer> {
          *
          * @param reporter receives the reason for the wait
          */
-        void awaitPermission(NodeConfiguration configuration, Consumer<String> reporter)
+        void awaitPermission(NodeConfiguration configuration, Consumer<String> reporter, Time time)
                 throws IOException, InterruptedException {
             if (!DataDirectory.hasData(configuration.node().dataDir())) {
                 RaftNodeConfig settings =
-                        ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration));
-                new ClusterProbe(settings, 0).awaitPermission(reporter);
+                        ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration, time));
+                new ClusterProbe(settings, 0, time).awaitPermission(reporter);
             }
         }
 
@@ -119,14 +122,16 @@ final class BootstrapCommand implements Callable<Integer> {
          * @param firstIndex of the state that the cluster starts with; 0: none
          * @throws CommandException if the cluster runs, and this node may have voted in it
          */
-        void requireNew(NodeConfiguration configuration, long firstIndex) throws IOException, InterruptedException {
+        void requireNew(NodeConfiguration configuration, long firstIndex, Time time)
+                throws IOException, InterruptedException {
             RaftNodeConfig settings = ConfigurationMapper.raft(configuration);
             if (DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
                 return;
             }
-            RaftNodeConfig withTls = ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration));
+            RaftNodeConfig withTls =
+                    ConfigurationMapper.raft(configuration, NodeTlsContexts.openRaft(configuration, time));
             Optional<String> objection =
-                    new ClusterProbe(withTls, firstIndex).findReasonNotToBootstrap(evenIfOthersAnswer);
+                    new ClusterProbe(withTls, firstIndex, time).findReasonNotToBootstrap(evenIfOthersAnswer);
             if (objection.isPresent()) {
                 throw new CommandException(ServerExitStatus.DATA_REFUSED, objection.get());
             }

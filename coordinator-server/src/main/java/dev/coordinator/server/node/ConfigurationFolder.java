@@ -5,6 +5,7 @@ import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -61,9 +62,9 @@ final class ConfigurationFolder {
     }
 
     /** Checks an access file, adds copies of it and of the key files beside it, and returns the name of its copy. */
-    Path addAccessFile(Path access) throws IOException {
+    Path addAccessFile(Path access, Time time) throws IOException {
         Path from = Objects.requireNonNull(access.toAbsolutePath().getParent());
-        for (Path named : AccessFactory.requireFile(access)) {
+        for (Path named : AccessFactory.requireFile(access, time)) {
             if (named.equals(access) || !named.startsWith(from)) {
                 continue;
             }

@@ -18,6 +18,7 @@ import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import dev.coordinator.server.raft.RaftNodeConfig;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -165,7 +166,7 @@ final class ConfigureCommand implements Callable<Integer> {
                 ? Optional.of(files.addCertificates(given.get(), certificateNames(given.get())))
                 : Optional.empty();
         List<ClusterNode> nodes = nodes(text);
-        Optional<Path> rules = access == null ? Optional.empty() : Optional.of(files.addAccessFile(access));
+        Optional<Path> rules = access == null ? Optional.empty() : Optional.of(files.addAccessFile(access, time()));
         List<String> ids = possibleClusterIds(text, directory, nodes);
         boolean moves = replaces
                 && nodes.stream()
@@ -387,8 +388,8 @@ final class ConfigureCommand implements Callable<Integer> {
         return List.of(random);
     }
 
-    private static NodeTlsContexts requireFiles(NodeConfiguration draft) throws IOException {
-        NodeTlsContexts contexts = StartupChecks.requireFiles(draft);
+    private NodeTlsContexts requireFiles(NodeConfiguration draft) throws IOException {
+        NodeTlsContexts contexts = StartupChecks.requireFiles(draft, time());
         List<String> missing = contexts.missingNames(draft.self());
         if (!missing.isEmpty()) {
             throw usage(String.join("\n", missing));
@@ -403,7 +404,7 @@ final class ConfigureCommand implements Callable<Integer> {
         if (backup != null || DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
             return ids.get(0);
         }
-        Map<NodeId, Optional<String>> answers = new ClusterProbe(settings, 0).findClusterIds(ids);
+        Map<NodeId, Optional<String>> answers = new ClusterProbe(settings, 0, time()).findClusterIds(ids);
         Optional<String> accepted =
                 answers.values().stream().flatMap(Optional::stream).findFirst();
         if (accepted.isEmpty() && !answers.isEmpty()) {
@@ -435,17 +436,21 @@ final class ConfigureCommand implements Callable<Integer> {
         BootstrapCommand.NewClusterCheck check = new BootstrapCommand.NewClusterCheck();
         if (backup != null && exists) {
             // Fails unless the cluster id was made for this backup, so that a second restore doesn't seem to succeed.
-            Restore unused = Restore.resume(
-                    loaded.cluster().id(), BackupFile.read(backup), restoreOptions, System.currentTimeMillis());
+            Restore unused =
+                    Restore.resume(loaded.cluster().id(), BackupFile.read(backup), restoreOptions, time().millis());
         }
         if (backup != null && !exists) {
-            RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out);
+            RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out, time());
         } else if (join && !exists) {
             JoinCommand.createData(loaded, out);
         } else {
-            BootstrapCommand.createData(loaded, true, check, out);
+            BootstrapCommand.createData(loaded, true, check, out, time());
         }
         return !exists;
+    }
+
+    private Time time() {
+        return ServerCommand.timeOf(spec);
     }
 
     private static CommandException usage(String message) {

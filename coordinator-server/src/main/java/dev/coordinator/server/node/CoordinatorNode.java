@@ -35,6 +35,7 @@ import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
 import dev.coordinator.server.signing.TokenSigner;
 import dev.coordinator.server.webhook.Webhooks;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -64,15 +65,16 @@ public final class CoordinatorNode implements AutoCloseable {
      * @throws IOException if the data directory is refused, the log can't be read or a port is in use; nothing is left running
      */
     public static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
-        return start(configuration, failStop, DefaultLease.NONE);
+        return start(configuration, failStop, DefaultLease.NONE, Time.system());
     }
 
     /** As above, for a development node. */
-    static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop, DefaultLease defaultLease)
+    static CoordinatorNode start(
+            NodeConfiguration configuration, FailStop failStop, DefaultLease defaultLease, Time time)
             throws IOException {
-        NodeExecutors threads = new NodeExecutors();
+        NodeExecutors threads = new NodeExecutors(time);
         try {
-            return new NodeBuilder(configuration, threads, failStop).start(defaultLease);
+            return new NodeBuilder(configuration, threads, failStop, time).start(defaultLease);
         } catch (IOException | RuntimeException failed) {
             threads.close();
             throw failed;
@@ -103,41 +105,45 @@ public final class CoordinatorNode implements AutoCloseable {
         private final NodeConfiguration configuration;
         private final NodeExecutors threads;
         private final FailStop failStop;
+        private final Time time;
 
-        NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop) {
+        NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop, Time time) {
+            this.time = time;
             this.configuration = configuration;
             this.threads = threads;
             this.failStop = failStop;
         }
 
         CoordinatorNode start(DefaultLease defaultLease) throws IOException {
-            NodeTlsContexts tls = NodeTlsContexts.open(configuration);
+            NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
             ApiServerConfig apiServerConfig =
                     ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
-            ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter());
+            ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter(), time);
             NodeMetrics nodeMetrics = new NodeMetrics(
                     metricsRegistry,
                     configuration.metrics().maxPools(),
-                    configuration.pools().required());
+                    configuration.pools().required(),
+                    time);
             CommandPipeline commandPipeline = new CommandPipeline(
-                    ConfigurationMapper.admission(configuration),
-                    System::nanoTime,
-                    System::currentTimeMillis,
-                    threads.completions(),
-                    nodeMetrics);
+                    ConfigurationMapper.admission(configuration), threads.completions(), nodeMetrics, time);
             Ticker ticker = new Ticker(commandPipeline, threads.timer());
-            ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig);
+            ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig, time);
             RosterHolder rosterHolder = new RosterHolder(ConfigurationMapper.roster(configuration));
             ChangeLogger changes = new ChangeLogger(changePublisher, threads.logWriter());
-            Outbox outbox = new Outbox(System::nanoTime);
+            Outbox outbox = new Outbox(time);
             PublicKeyHolder keys = new PublicKeyHolder();
             Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
-            Webhooks webhooks =
-                    WebhookFactory.open(configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads);
+            Webhooks webhooks = WebhookFactory.open(
+                    configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
             StartupChecks.requireFreeAddresses(configuration);
             RaftNode log = RaftNode.start(
-                    ConfigurationMapper.raft(configuration, tls.raft()), rosterHolder, replica, nodeMetrics, failStop);
+                    ConfigurationMapper.raft(configuration, tls.raft()),
+                    rosterHolder,
+                    replica,
+                    nodeMetrics,
+                    failStop,
+                    time);
             LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
                 commandPipeline.connect(
@@ -155,7 +161,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         threads.membership());
                 MembershipReconciler membershipReconciler =
                         membershipReconciler(apiServerConfig.self(), rosterHolder, commandPipeline, log);
-                ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), System::nanoTime);
+                ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), time);
                 LocalNodeStatus self = localNodeStatus(
                         apiServerConfig.self(),
                         log,
@@ -180,7 +186,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
                         nodes,
                         changePublisher,
-                        List.of(nodeMetrics.page(reads)));
+                        List.of(nodeMetrics.page(reads)),
+                        time);
                 metricsRegistry.registerGauges(
                         () -> NodeMetrics.position(log.status()),
                         new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
@@ -217,7 +224,8 @@ public final class CoordinatorNode implements AutoCloseable {
                                 .map(node -> HostPort.withoutLastDot(node.api().host()))
                                 .toList(),
                         metrics::recordDnsQuery,
-                        apiSecurity.limits());
+                        apiSecurity.limits(),
+                        time);
                 threads.onClose(dns::close);
             }
         }
@@ -252,7 +260,7 @@ public final class CoordinatorNode implements AutoCloseable {
                     log.voterConfiguration(),
                     log::status,
                     threads.membership(),
-                    System::nanoTime);
+                    time);
         }
 
         /**
@@ -273,15 +281,15 @@ public final class CoordinatorNode implements AutoCloseable {
                     signer, publicKeys, commandPipeline::estimatedTime, commandPipeline::proposeKeyUpdate);
         }
 
-        private static PeerStatusTracker peerStatusTracker(NodeId self, RosterHolder rosterHolder, RaftNode log) {
+        private PeerStatusTracker peerStatusTracker(NodeId self, RosterHolder rosterHolder, RaftNode log) {
             return new PeerStatusTracker(
                     self,
                     rosterHolder,
                     log.voterConfiguration(),
                     () -> log.status().committedIndex(),
-                    System::nanoTime,
                     log.checksum(),
-                    log::stopDiverged);
+                    log::stopDiverged,
+                    time);
         }
 
         private LocalNodeStatus localNodeStatus(
@@ -291,8 +299,8 @@ public final class CoordinatorNode implements AutoCloseable {
                 Consumer<Consumer<String>> metrics,
                 IntSupplier commitMicros,
                 NodeTlsContexts tls) {
-            DrainLeadershipTransfer drainLeadershipTransfer = new DrainLeadershipTransfer(
-                    self, clusterMembershipService, log::isDraining, log::status, System::nanoTime);
+            DrainLeadershipTransfer drainLeadershipTransfer =
+                    new DrainLeadershipTransfer(self, clusterMembershipService, log::isDraining, log::status, time);
             return new LocalNodeStatus(
                     log,
                     drainLeadershipTransfer,

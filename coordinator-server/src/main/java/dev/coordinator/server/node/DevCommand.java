@@ -86,7 +86,7 @@ public final class DevCommand implements Callable<Integer> {
         DefaultLease defaultLease = defaultLease();
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
-        return new NodeRunner(configuration, defaultLease)
+        return new NodeRunner(configuration, defaultLease, ServerCommand.timeOf(spec))
                 .runUntilStopped(
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,13 +24,15 @@ final class LogQueue {
                 System.out.write(line, 0, line.length);
                 System.out.flush();
             },
-            2 << 20);
+            2 << 20,
+            Time.system());
 
     /** A write that has lasted this long is not waited for. */
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Consumer<byte[]> output;
     private final int maxBytes;
+    private final Time time;
     private final AtomicLong dropped = new AtomicLong();
 
     /** The first line is the one being written. */
@@ -39,7 +42,8 @@ final class LogQueue {
     private long writeBeganNanos;
     private boolean started;
 
-    LogQueue(Consumer<byte[]> output, int maxBytes) {
+    LogQueue(Consumer<byte[]> output, int maxBytes, Time time) {
+        this.time = time;
         this.output = output;
         this.maxBytes = maxBytes;
     }
@@ -86,7 +90,7 @@ final class LogQueue {
         if (bytes >= maxBytes) {
             dropped.incrementAndGet();
         } else {
-            writeBeganNanos = lines.isEmpty() ? System.nanoTime() : writeBeganNanos;
+            writeBeganNanos = lines.isEmpty() ? time.nanoTime() : writeBeganNanos;
             lines.add(line);
             bytes += line.length;
             notifyAll();
@@ -105,15 +109,15 @@ final class LogQueue {
 
     /** Waits until all lines are written, but at most for {@code patience}, and not for a blocked output. */
     synchronized void flush(Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = time.nanoTime() + patience.toNanos();
         try {
             while (!lines.isEmpty()) {
-                long now = System.nanoTime();
+                long now = time.nanoTime();
                 long left = Math.min(end - now, writeBeganNanos + BLOCKED_NANOS - now);
                 if (left <= 0) {
                     return;
                 }
-                TimeUnit.NANOSECONDS.timedWait(this, left);
+                time.waitOn(this, Duration.ofNanos(left));
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -147,7 +151,7 @@ final class LogQueue {
     /** Returns whether the queue is empty. */
     private synchronized boolean removeWritten() {
         bytes -= lines.removeFirst().length;
-        writeBeganNanos = System.nanoTime();
+        writeBeganNanos = time.nanoTime();
         notifyAll();
         return lines.isEmpty();
     }

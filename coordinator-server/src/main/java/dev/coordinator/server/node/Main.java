@@ -4,6 +4,7 @@ import dev.coordinator.server.api.backup.BackupFile.BackupException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine;
@@ -19,12 +20,12 @@ public final class Main {
 
     /** Runs a command and returns the exit status. */
     static int run(String... args) {
-        return commandLine().execute(args);
+        return commandLine(Time.system()).execute(args);
     }
 
     /** All commands, with the handling of their errors. */
-    static CommandLine commandLine() {
-        return new CommandLine(new ServerCommand()).setExecutionExceptionHandler((failed, line, parsed) -> {
+    static CommandLine commandLine(Time time) {
+        return new CommandLine(new ServerCommand(time)).setExecutionExceptionHandler((failed, line, parsed) -> {
             line.getErr().println("coordinator-server: " + sentence(failed));
             return statusOf(failed);
         });

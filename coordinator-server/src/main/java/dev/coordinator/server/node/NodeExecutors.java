@@ -2,6 +2,7 @@ package dev.coordinator.server.node;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -28,7 +29,7 @@ final class NodeExecutors implements AutoCloseable {
 
     private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
     private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("timer"));
+    private final ScheduledExecutorService timer;
 
     /** Its queue is bounded by the command queue. */
     private final ExecutorService completions = Executors.newSingleThreadExecutor(named("completions"));
@@ -37,7 +38,7 @@ final class NodeExecutors implements AutoCloseable {
     private final ExecutorService membership = Executors.newSingleThreadExecutor(named("membership"));
 
     /** May wait for the disk with certificates and other files. */
-    private final ScheduledExecutorService files = Executors.newSingleThreadScheduledExecutor(named("files"));
+    private final ScheduledExecutorService files;
 
     private final ExecutorService readers = new ThreadPoolExecutor(
             2, 2, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_QUEUED_READS), named("reads"));
@@ -47,6 +48,11 @@ final class NodeExecutors implements AutoCloseable {
 
     /** Separate, so that a blocked audit file and a blocked standard output don't block each other. */
     private final ExecutorService auditWriter = lineWriter("audit-writer");
+
+    NodeExecutors(Time time) {
+        timer = time.newScheduler(named("timer"));
+        files = time.newScheduler(named("files"));
+    }
 
     private static ExecutorService lineWriter(String name) {
         return new ThreadPoolExecutor(

@@ -21,6 +21,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +48,13 @@ final class NodeMetrics implements LogMetrics {
     private final MetricsRegistry metricsRegistry;
     private final int poolsShown;
     private final RequiredPools requiredPools;
+    private final Time time;
     private final AtomicLong commits = new AtomicLong();
     private final AtomicLong commitNanos = new AtomicLong();
 
     /** @param poolsShown number of pools with their own series */
-    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools) {
+    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools, Time time) {
+        this.time = time;
         this.requiredPools = requiredPools;
         this.metricsRegistry = metricsRegistry;
         this.poolsShown = poolsShown;
@@ -122,18 +125,19 @@ final class NodeMetrics implements LogMetrics {
     CommandSubmitter measure(CommandSubmitter next) {
         return (quotaKey, command, urgent, commandCallback) -> {
             boolean counts = command instanceof Command.CheckIn || command instanceof Command.Renewal;
-            long since = urgent ? System.nanoTime() : UNTIMED;
+            long since = urgent ? time.nanoTime() : UNTIMED;
             next.submit(
                     quotaKey,
                     command,
                     urgent,
                     counts
-                            ? new MeasuredCompletion(metricsRegistry.checkIns(), commandCallback, since)
+                            ? new MeasuredCompletion(metricsRegistry.checkIns(), commandCallback, since, time)
                             : commandCallback);
         };
     }
 
-    private record MeasuredCompletion(CheckInMetrics metrics, CommandCallback commandCallback, long sinceNanos)
+    private record MeasuredCompletion(
+            CheckInMetrics metrics, CommandCallback commandCallback, long sinceNanos, Time time)
             implements CommandCallback {
 
         @Override
@@ -142,7 +146,7 @@ final class NodeMetrics implements LogMetrics {
                 if (sinceNanos == UNTIMED) {
                     metrics.recordAnswered(checkInResult.role());
                 } else {
-                    metrics.recordAnswered(checkInResult.role(), System.nanoTime() - sinceNanos);
+                    metrics.recordAnswered(checkInResult.role(), time.nanoTime() - sinceNanos);
                 }
             } else {
                 metrics.recordUnanswered(CheckInMetrics.Unanswered.REFUSED);
@@ -265,7 +269,7 @@ final class NodeMetrics implements LogMetrics {
 
         @Override
         public void succeeded(long logIndex, List<PoolView> pools) {
-            long now = System.currentTimeMillis();
+            long now = time.millis();
             pools.stream()
                     .flatMap(pool -> JobStatus.allOf(pool, now).stream())
                     .flatMap(job -> job.troubles().keySet().stream())

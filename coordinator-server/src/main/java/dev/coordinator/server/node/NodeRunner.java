@@ -1,12 +1,12 @@
 package dev.coordinator.server.node;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.replication.FailStop;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,11 +35,13 @@ final class NodeRunner {
 
     private final NodeConfiguration configuration;
     private final DefaultLease defaultLease;
+    private final Time time;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final FailStop failStop = new ProcessFailStop();
     private Optional<CoordinatorNode> node = Optional.empty();
 
-    NodeRunner(NodeConfiguration configuration, DefaultLease defaultLease) {
+    NodeRunner(NodeConfiguration configuration, DefaultLease defaultLease, Time time) {
+        this.time = time;
         this.defaultLease = defaultLease;
         this.configuration = configuration;
     }
@@ -111,7 +113,7 @@ final class NodeRunner {
             return;
         }
         preparation.prepare();
-        node = Optional.of(CoordinatorNode.start(configuration, failStop, defaultLease));
+        node = Optional.of(CoordinatorNode.start(configuration, failStop, defaultLease, time));
     }
 
     private synchronized void stop(Runnable afterwards) {
@@ -119,7 +121,7 @@ final class NodeRunner {
         Duration limit = configuration.shutdown().grace().plus(MAX_STOP);
         Thread limiter = new Thread(
                 () -> {
-                    if (!Uninterruptibles.awaitUninterruptibly(stopped, limit)) {
+                    if (!time.awaitUninterruptibly(limit, stopped::await)) {
                         failStop.stop(
                                 "the stop did not end within " + limit.toSeconds() + " s",
                                 new IllegalStateException("no progress"));

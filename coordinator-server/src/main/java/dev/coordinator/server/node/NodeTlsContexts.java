@@ -7,7 +7,7 @@ import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.server.tls.TlsFiles;
-import java.time.InstantSource;
+import dev.coordinator.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -17,19 +17,17 @@ import java.util.stream.Stream;
 record NodeTlsContexts(Optional<ListenerTls> api, Optional<ListenerTls> raft) {
 
     /** @throws ConfigurationException if a file can't be used, with the reason */
-    static NodeTlsContexts open(NodeConfiguration configuration) throws ConfigurationException {
-        return new NodeTlsContexts(open(TlsFiles.of(configuration.api().tls())), openRaft(configuration));
+    static NodeTlsContexts open(NodeConfiguration configuration, Time time) throws ConfigurationException {
+        return new NodeTlsContexts(open(TlsFiles.of(configuration.api().tls()), time), openRaft(configuration, time));
     }
 
     /** For connections to other nodes. The files of the API may be missing. */
-    static Optional<ListenerTls> openRaft(NodeConfiguration configuration) throws ConfigurationException {
-        return open(TlsFiles.of(configuration.raft().tls()));
+    static Optional<ListenerTls> openRaft(NodeConfiguration configuration, Time time) throws ConfigurationException {
+        return open(TlsFiles.of(configuration.raft().tls()), time);
     }
 
-    private static Optional<ListenerTls> open(Optional<TlsFiles> sources) throws ConfigurationException {
-        return sources.isPresent()
-                ? Optional.of(ListenerTls.open(sources.get(), InstantSource.system()))
-                : Optional.empty();
+    private static Optional<ListenerTls> open(Optional<TlsFiles> sources, Time time) throws ConfigurationException {
+        return sources.isPresent() ? Optional.of(ListenerTls.open(sources.get(), time)) : Optional.empty();
     }
 
     /** The addresses of this node that its certificates don't name, each as a sentence. Clients can't connect there. */

@@ -49,7 +49,7 @@ final class ReaddressCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
         NodeConfiguration loaded = configuration.load(spec);
-        NodeTlsContexts tls = StartupChecks.requireFiles(loaded);
+        NodeTlsContexts tls = StartupChecks.requireFiles(loaded, ServerCommand.timeOf(spec));
         List<String> missing = tls.missingNames(loaded.self());
         if (!missing.isEmpty()) {
             throw new CommandException(ServerExitStatus.USAGE, String.join("\n", missing));
@@ -82,7 +82,7 @@ final class ReaddressCommand implements Callable<Integer> {
                             + known.members().keySet());
         }
         if (!evenIfOthersAnswer) {
-            requireOldAddressesUnused(changes, new ClusterProbe(settings, 0));
+            requireOldAddressesUnused(changes, new ClusterProbe(settings, 0, ServerCommand.timeOf(spec)));
         }
         PrintWriter out = spec.commandLine().getOut();
         for (ClusterMember old : known.members().values()) {

@@ -176,7 +176,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static Survivor read(OfflineLogReader log, NodeConfiguration loaded) throws IOException {
+    private Survivor read(OfflineLogReader log, NodeConfiguration loaded) throws IOException {
         LogReplayer logReplayer = new LogReplayer();
         OfflineLogReader.LogEnd logEnd = log.replay(logReplayer, Long.MAX_VALUE);
         if (logEnd.index() == 0) {
@@ -189,7 +189,7 @@ final class RecoverCommand implements Callable<Integer> {
                 BackupMetadata.BackupOrigin.SURVIVOR,
                 logEnd.index(),
                 logEnd.term(),
-                System.currentTimeMillis(),
+                ServerCommand.timeOf(spec).millis(),
                 ServerVersion.current());
         RecoveredRoster nodes = new RecoveredRoster(
                 new NodeId(loaded.node().id()),
@@ -200,7 +200,7 @@ final class RecoverCommand implements Callable<Integer> {
         return new Survivor(new Backup(backupMetadata, logReplayer.snapshot()), nodes);
     }
 
-    private static void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {
+    private void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {
         Backup backup = survivor.backup();
         long newest = backup.snapshot().newestWallMillis();
         out.printf(
@@ -210,7 +210,7 @@ final class RecoverCommand implements Callable<Integer> {
                 backup.metadata().logIndex(),
                 backup.metadata().term(),
                 BackupSummaryText.time(newest),
-                BackupSummaryText.age(newest, System.currentTimeMillis()));
+                BackupSummaryText.age(newest, ServerCommand.timeOf(spec).millis()));
         out.printf("  it holds %s%n", BackupSummaryText.contents(backup));
         survivor.nodes().lines().forEach(out::println);
         survivor.nodes().withoutVote().ifPresent(why -> {

@@ -15,6 +15,7 @@ import dev.coordinator.server.node.ServerCommand.ConfigurationOptions;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -73,7 +74,8 @@ final class RestoreCommand implements Callable<Integer> {
                 options,
                 check,
                 clusterIdConfirmation,
-                spec.commandLine().getOut());
+                spec.commandLine().getOut(),
+                ServerCommand.timeOf(spec));
         return ServerExitStatus.OK;
     }
 
@@ -83,10 +85,11 @@ final class RestoreCommand implements Callable<Integer> {
             RestoreOptions options,
             NewClusterCheck check,
             ClusterIdConfirmation clusterIdConfirmation,
-            PrintWriter out)
+            PrintWriter out,
+            Time time)
             throws IOException, InterruptedException {
         String clusterId = loaded.cluster().id();
-        Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, System.currentTimeMillis());
+        Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, time.millis());
         StateSnapshot state = restore.state();
         if (options.unsafeNow()) {
             out.println("With --unsafe-now, leases are granted as soon as the new cluster runs. If an");
@@ -94,7 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
             clusterIdConfirmation.require(clusterId, out);
         }
         long index = restore.stored().backup().metadata().logIndex();
-        check.requireNew(loaded, index);
+        check.requireNew(loaded, index, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded));
         printResult(out, loaded, restore, state);

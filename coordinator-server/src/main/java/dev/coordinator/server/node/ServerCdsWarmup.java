@@ -1,6 +1,7 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.WarmupCall;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -27,6 +28,8 @@ final class ServerCdsWarmup {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    private static final Time TIME = Time.system();
 
     private ServerCdsWarmup() {}
 
@@ -66,15 +69,15 @@ final class ServerCdsWarmup {
             configurations.add(configuration.toString());
         }
         configurations.forEach(ServerCdsWarmup::start);
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long end = TIME.nanoTime() + TIMEOUT.toNanos();
         for (int node = 0; node < NODES; node++) {
             while (!(node == SECURED_NODE
                     ? answersWithTls(api.get(node), folder)
                     : answers(http.get(node), api.get(node)))) {
-                if (System.nanoTime() - end > 0) {
+                if (TIME.nanoTime() - end > 0) {
                     throw new IOException("no answer from node " + node + " within " + TIMEOUT);
                 }
-                Thread.sleep(RETRY_DELAY.toMillis());
+                TIME.sleep(RETRY_DELAY);
             }
         }
         System.exit(ServerExitStatus.OK);
@@ -109,7 +112,8 @@ final class ServerCdsWarmup {
                 folder.resolve("ca.crt"),
                 folder.resolve("node.crt"),
                 folder.resolve("node.key"),
-                ATTEMPT_TIMEOUT);
+                ATTEMPT_TIMEOUT,
+                TIME);
     }
 
     private static boolean answers(int http, int api) throws InterruptedException {
@@ -120,7 +124,7 @@ final class ServerCdsWarmup {
             request.setReadTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
             request.setRequestMethod("POST");
             return request.getResponseCode() == HttpURLConnection.HTTP_OK
-                    && WarmupCall.checkIn(HOST, api, ATTEMPT_TIMEOUT);
+                    && WarmupCall.checkIn(HOST, api, ATTEMPT_TIMEOUT, TIME);
         } catch (IOException notYet) {
             return false;
         }

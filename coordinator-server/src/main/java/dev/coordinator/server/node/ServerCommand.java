@@ -7,6 +7,7 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.Restore.RestoreOptions;
+import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -64,13 +65,24 @@ public final class ServerCommand implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
+    private final Time time;
+
+    ServerCommand(Time time) {
+        this.time = time;
+    }
+
+    /** Returns the time for a subcommand, which has no constructor parameters because picocli creates it. */
+    static Time timeOf(CommandLine.Model.CommandSpec subcommand) {
+        return ((ServerCommand) subcommand.root().userObject()).time;
+    }
+
     @Override
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
-        return new NodeRunner(loaded, DefaultLease.NONE)
-                .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(System.getenv()), () -> {});
+        return new NodeRunner(loaded, DefaultLease.NONE, time)
+                .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(System.getenv(), time), () -> {});
     }
 
     /** Version of this release, from the jar's manifest. */
@@ -138,7 +150,7 @@ public final class ServerCommand implements Callable<Integer> {
             LoggingSetup.applyToCommand();
             NodeConfiguration loaded = configuration.load(spec);
             // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
-            StartupChecks.requireFiles(loaded)
+            StartupChecks.requireFiles(loaded, timeOf(spec))
                     .missingNames(loaded.self())
                     .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
             spec.commandLine()
@@ -192,7 +204,8 @@ public final class ServerCommand implements Callable<Integer> {
 
         /** Reports at once what every node would refuse. */
         private String restored(Path file) throws Exception {
-            Restore restore = Restore.begin(BackupFile.read(file), options, System.currentTimeMillis());
+            Restore restore =
+                    Restore.begin(BackupFile.read(file), options, timeOf(spec).millis());
             restore.state();
             return restore.id().text();
         }

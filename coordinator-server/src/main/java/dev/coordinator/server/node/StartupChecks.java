@@ -10,6 +10,7 @@ import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.ServerCommand.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -33,14 +34,14 @@ final class StartupChecks {
      * @return the certificates
      * @throws IOException if one can't be used, with the reason
      */
-    static NodeTlsContexts requireFiles(NodeConfiguration configuration) throws IOException {
-        NodeTlsContexts tls = NodeTlsContexts.open(configuration);
+    static NodeTlsContexts requireFiles(NodeConfiguration configuration, Time time) throws IOException {
+        NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
         Optional<String> distrust = tls.raft().flatMap(ListenerTls::findDistrust);
         if (distrust.isPresent()) {
             throw new CommandException(ServerExitStatus.USAGE, distrust.get());
         }
-        AccessFactory.rules(configuration, new MetricsRegistry(ServerVersion.current()).access());
-        WebhookFactory.requireFiles(configuration);
+        AccessFactory.rules(configuration, new MetricsRegistry(ServerVersion.current()).access(), time);
+        WebhookFactory.requireFiles(configuration, time);
         requireAuditFile(configuration);
         return tls;
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.time.Time;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ final class SystemdNotifier {
      *
      * @param environment with {@code NOTIFY_SOCKET} and {@code WATCHDOG_USEC}
      */
-    static void reportReady(Map<String, String> environment) {
+    static void reportReady(Map<String, String> environment, Time time) {
         String address = environment.getOrDefault("NOTIFY_SOCKET", "");
         if (address.isEmpty()) {
             return;
@@ -50,22 +50,25 @@ final class SystemdNotifier {
             systemd.send("READY=1");
             long limitMicros = Long.parseLong(environment.getOrDefault("WATCHDOG_USEC", "0"));
             if (limitMicros > 0) {
-                systemd.reportAlive(Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(limitMicros) / MESSAGES_PER_LIMIT));
+                systemd.reportAlive(
+                        Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(limitMicros) / MESSAGES_PER_LIMIT), time);
             }
         } catch (IOException | UnsatisfiedLinkError failed) {
             LOG.error("event=systemd-not-notified socket={} why=\"{}\"", address, failed.toString());
         }
     }
 
-    private void reportAlive(Duration interval) {
+    private void reportAlive(Duration interval, Time time) {
         Thread thread = new Thread(
                 () -> {
                     while (true) {
-                        LockSupport.parkNanos(interval.toNanos());
                         try {
+                            time.sleep(interval);
                             send("WATCHDOG=1");
                         } catch (IOException retried) {
                             // If this continues, systemd restarts the process.
+                        } catch (InterruptedException stopping) {
+                            return;
                         }
                     }
                 },

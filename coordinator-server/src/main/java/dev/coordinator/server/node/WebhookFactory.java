@@ -11,6 +11,7 @@ import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.replication.CommandPipeline;
 import dev.coordinator.server.webhook.Webhooks;
 import dev.coordinator.server.webhook.Webhooks.WebhookContext;
+import dev.coordinator.time.Time;
 import java.security.SecureRandom;
 import java.util.stream.Collectors;
 
@@ -29,14 +30,15 @@ final class WebhookFactory {
             Outbox outbox,
             CommandPipeline commandPipeline,
             WebhookMetrics metrics,
-            NodeExecutors threads)
+            NodeExecutors threads,
+            Time time)
             throws ConfigurationException {
         Webhooks webhooks = Webhooks.open(
                 configuration.webhooks(),
                 outbox,
                 commandPipeline::isLeader,
                 commandPipeline::proposeDeliveryProgress,
-                context(configuration, metrics));
+                context(configuration, metrics, time));
         metrics.registerGauges(
                 configuration.webhooks().stream().map(WebhookSettings::name).toList(), webhooks::statuses);
         threads.onClose(webhooks::close);
@@ -46,17 +48,17 @@ final class WebhookFactory {
     }
 
     /** @throws ConfigurationException if a file that the configuration names can't be used */
-    static void requireFiles(NodeConfiguration configuration) throws ConfigurationException {
+    static void requireFiles(NodeConfiguration configuration, Time time) throws ConfigurationException {
         Webhooks.open(
                         configuration.webhooks(),
-                        new Outbox(System::nanoTime),
+                        new Outbox(time),
                         () -> false,
                         deliveryProgressUpdate -> {},
-                        context(configuration, new MetricsRegistry(ServerVersion.current()).webhooks()))
+                        context(configuration, new MetricsRegistry(ServerVersion.current()).webhooks(), time))
                 .close();
     }
 
-    private static WebhookContext context(NodeConfiguration configuration, WebhookMetrics metrics) {
+    private static WebhookContext context(NodeConfiguration configuration, WebhookMetrics metrics, Time time) {
         String cluster = configuration.cluster().id();
         return new WebhookContext(
                 cluster,
@@ -68,8 +70,7 @@ final class WebhookFactory {
                                 .map(WebhookSettings::name)
                                 .collect(Collectors.toSet())),
                 metrics,
-                System::nanoTime,
-                System::currentTimeMillis,
-                new SecureRandom());
+                new SecureRandom(),
+                time);
     }
 }

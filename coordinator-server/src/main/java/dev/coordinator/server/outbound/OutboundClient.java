@@ -1,5 +1,6 @@
 package dev.coordinator.server.outbound;
 
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -49,6 +50,7 @@ public final class OutboundClient implements AutoCloseable {
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final AddressLookup lookup;
+    private final Time time;
 
     /** Addresses whose latest request has failed, the latest failure last. */
     private final List<InetAddress> failedAddresses = new ArrayList<>();
@@ -67,8 +69,13 @@ public final class OutboundClient implements AutoCloseable {
      * @param executor has one thread for each concurrent request
      */
     public OutboundClient(
-            URI url, Optional<SSLContext> trust, Duration timeout, Executor executor, ScheduledExecutorService timer) {
-        this(url, trust, timeout, executor, timer, host -> List.of(InetAddress.getAllByName(host)));
+            URI url,
+            Optional<SSLContext> trust,
+            Duration timeout,
+            Executor executor,
+            ScheduledExecutorService timer,
+            Time time) {
+        this(url, trust, timeout, executor, timer, host -> List.of(InetAddress.getAllByName(host)), time);
     }
 
     OutboundClient(
@@ -77,13 +84,15 @@ public final class OutboundClient implements AutoCloseable {
             Duration timeout,
             Executor executor,
             ScheduledExecutorService timer,
-            AddressLookup lookup) {
+            AddressLookup lookup,
+            Time time) {
         this.url = URI.create(url.toASCIIString());
         this.trust = trust;
         this.timeout = timeout;
         this.executor = executor;
         this.timer = timer;
         this.lookup = lookup;
+        this.time = time;
     }
 
     /**
@@ -165,7 +174,7 @@ public final class OutboundClient implements AutoCloseable {
         private final Map<String, String> headers;
         private final byte[] body;
         private final int maxBytes;
-        private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        private final long deadlineNanos = time.nanoTime() + timeout.toNanos();
         private final CompletableFuture<OutboundResponse> result = new CompletableFuture<>();
         private volatile @Nullable OutboundResponse head;
         private @Nullable OutboundConnection current;
@@ -220,9 +229,9 @@ public final class OutboundClient implements AutoCloseable {
             IOException firstFailure = null;
             for (int i = 0; i < addresses.size(); i++) {
                 InetAddress address = addresses.get(i);
-                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - time.nanoTime());
                 long shareMillis = leftMillis / Math.min(2, addresses.size() - i);
-                OutboundConnection connection = use(new OutboundConnection(new Socket(Proxy.NO_PROXY), address));
+                OutboundConnection connection = use(new OutboundConnection(new Socket(Proxy.NO_PROXY), address, time));
                 try {
                     connection.connect(
                             proxy.map(InetSocketAddress::getPort).orElse(port()), (int) Math.max(1, shareMillis));

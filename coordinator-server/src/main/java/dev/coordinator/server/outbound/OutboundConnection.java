@@ -1,6 +1,7 @@
 package dev.coordinator.server.outbound;
 
 import com.google.common.net.InetAddresses;
+import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -42,12 +43,14 @@ final class OutboundConnection {
 
     private final Socket tcp;
     private final InetAddress address;
+    private final Time time;
     private Socket socket;
     private boolean reusable;
     private long usedNanos;
 
     /** @param tcp not connected yet */
-    OutboundConnection(Socket tcp, InetAddress address) {
+    OutboundConnection(Socket tcp, InetAddress address, Time time) {
+        this.time = time;
         this.tcp = tcp;
         this.address = address;
         this.socket = tcp;
@@ -63,7 +66,7 @@ final class OutboundConnection {
     }
 
     long idleNanos() {
-        return System.nanoTime() - usedNanos;
+        return time.nanoTime() - usedNanos;
     }
 
     /** @param timeoutMillis also for each wait in the handshakes that follow */
@@ -117,7 +120,7 @@ final class OutboundConnection {
             onHead.accept(new OutboundResponse(status, retryAfter, Optional.empty()));
             Optional<String> text = reader.readBody(maxBytes);
             reusable = text.isPresent() && HttpUtil.isKeepAlive(response) && !reader.hasEnded;
-            usedNanos = System.nanoTime();
+            usedNanos = time.nanoTime();
             return new OutboundResponse(status, retryAfter, text);
         }
     }

@@ -2,6 +2,7 @@ package dev.coordinator.server.outbox;
 
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
+import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -30,13 +30,13 @@ public final class Outbox {
     /** Maximum number of webhooks; further ones are ignored. Affects the replicated state too. */
     public static final int MAX_WEBHOOKS = 64;
 
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private final NavigableMap<ChangeId, QueuedEvent> events = new TreeMap<>();
     private final NavigableMap<WebhookName, DeliveryProgress> webhooks = new TreeMap<>();
     private volatile Runnable newEventListener = () -> {};
 
-    public Outbox(LongSupplier monotonicNanos) {
-        this.monotonicNanos = monotonicNanos;
+    public Outbox(Time time) {
+        this.time = time;
     }
 
     /** Sets the listener for new events. It is called on the thread that applies the log, and must not block. */
@@ -58,7 +58,7 @@ public final class Outbox {
 
     /** Replaces the state by that of a snapshot. */
     public synchronized void restore(OutboxSnapshot snapshot) {
-        long now = monotonicNanos.getAsLong();
+        long now = time.nanoTime();
         events.clear();
         webhooks.clear();
         webhooks.putAll(snapshot.webhooks());
@@ -92,7 +92,7 @@ public final class Outbox {
         if (webhooks.isEmpty() || changes.isEmpty()) {
             return false;
         }
-        long now = monotonicNanos.getAsLong();
+        long now = time.nanoTime();
         int ordinal = 0;
         for (Change change : changes) {
             ChangeId id = new ChangeId(logIndex, ordinal++);

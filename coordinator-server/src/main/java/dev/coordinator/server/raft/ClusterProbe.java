@@ -15,6 +15,7 @@ import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.PeerTransport;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,7 +31,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -52,10 +52,10 @@ public final class ClusterProbe {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private static final long REQUEST_MILLIS = 2_000;
-    private static final long RETRY_MILLIS = 100;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** Several times the interval at which a node samples the status of its log. */
-    private static final long STATUS_SAMPLE_MILLIS = 500;
+    private static final Duration STATUS_SAMPLE_DELAY = Duration.ofMillis(500);
 
     private static final String HAS_RUN_PREFIX = "has this node run before? ";
     private static final byte[] YES = "yes".getBytes(StandardCharsets.UTF_8);
@@ -65,19 +65,21 @@ public final class ClusterProbe {
     private final RaftNodeConfig settings;
     private final long firstIndex;
     private final Duration maxWait;
+    private final Time time;
 
     /**
      * @param firstIndex the last log entry that the cluster's initial snapshot covers; 0: it begins empty. A node
      *     whose log ends there has had no leader.
      */
-    public ClusterProbe(RaftNodeConfig settings, long firstIndex) {
-        this(settings, firstIndex, MAX_WAIT);
+    public ClusterProbe(RaftNodeConfig settings, long firstIndex, Time time) {
+        this(settings, firstIndex, MAX_WAIT, time);
     }
 
-    ClusterProbe(RaftNodeConfig settings, long firstIndex, Duration maxWait) {
+    ClusterProbe(RaftNodeConfig settings, long firstIndex, Duration maxWait, Time time) {
         this.settings = settings;
         this.firstIndex = firstIndex;
         this.maxWait = maxWait;
+        this.time = time;
     }
 
     /** Whether something accepts connections at the address of another configured node. */
@@ -146,7 +148,7 @@ public final class ClusterProbe {
 
     private PeerClient newClient() {
         JRaftProcessSetup.setSystemProperties();
-        PeerClient client = new PeerClient();
+        PeerClient client = new PeerClient(time);
         settings.tls().ifPresent(client::enableTls);
         return client;
     }
@@ -228,7 +230,7 @@ public final class ClusterProbe {
         int minResponses = Math.min(others, settings.members().size() / 2 + 1);
         JRaftProcessSetup.setSystemProperties();
         PeerServer server = new PeerServer(
-                PeerAddressResolver.endpoint(settings.bind()), settings.tls(), PeerHostVerifier.ANY, () -> {});
+                PeerAddressResolver.endpoint(settings.bind()), settings.tls(), PeerHostVerifier.ANY, () -> {}, time);
         server.registerProcessor(new EmptyNodeProcessor());
         AtomicBoolean isOpen = new AtomicBoolean(true);
         // A running node would try to send its log here, without a pause.
@@ -249,7 +251,7 @@ public final class ClusterProbe {
                     reported = reason.get();
                     reporter.accept(reported);
                 }
-                TimeUnit.MILLISECONDS.sleep(STATUS_SAMPLE_MILLIS);
+                time.sleep(STATUS_SAMPLE_DELAY);
             }
         } catch (IllegalStateException taken) {
             throw new IOException(taken.getMessage() + ": " + taken.getCause(), taken);
@@ -320,7 +322,7 @@ public final class ClusterProbe {
         Optional<NodeInfo> nodeInfo = send(client, address, request).flatMap(NodeInfoProtocol::parse);
         if (nodeInfo.filter(response -> response.lastLogIndex() <= firstIndex).isPresent()) {
             // A node that has just started to listen may not have sampled the status of its log yet.
-            TimeUnit.MILLISECONDS.sleep(STATUS_SAMPLE_MILLIS);
+            time.sleep(STATUS_SAMPLE_DELAY);
             return send(client, address, request).flatMap(NodeInfoProtocol::parse);
         }
         return nodeInfo;
@@ -329,24 +331,24 @@ public final class ClusterProbe {
     /** Also true if the other node does not deny it: releases without this request send another response. */
     private boolean mayHaveRunBefore(PeerClient client, HostPort address) throws InterruptedException {
         byte[] request = (HAS_RUN_PREFIX + settings.self()).getBytes(StandardCharsets.UTF_8);
-        long end = System.nanoTime() + maxWait.toNanos();
+        long end = time.nanoTime() + maxWait.toNanos();
         Optional<byte[]> answer;
         do {
             answer = send(client, address, new PeerRpcRequest(settings.clusterId(), request));
             if (answer.filter(response -> Arrays.equals(response, NO)).isPresent()) {
                 return false;
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            time.sleep(RETRY_DELAY);
         } while (answer.filter(response -> Arrays.equals(response, NOT_YET_KNOWN))
                         .isPresent()
-                && System.nanoTime() - end < 0);
+                && time.nanoTime() - end < 0);
         return true;
     }
 
     private Optional<byte[]> send(PeerClient client, HostPort address, PeerRpcRequest request)
             throws InterruptedException {
-        long end = System.nanoTime() + maxWait.toNanos();
-        while (System.nanoTime() - end < 0) {
+        long end = time.nanoTime() + maxWait.toNanos();
+        while (time.nanoTime() - end < 0) {
             Optional<PeerRpcResponse> answer = sendOnce(client, PeerAddressResolver.endpoint(address), request);
             if (answer.isPresent() && answer.get().kind() == PeerRpcResponse.ResponseKind.HANDLED) {
                 return Optional.of(answer.get().body());
@@ -354,7 +356,7 @@ public final class ClusterProbe {
             if (!acceptsConnections(address) || isRejectedNodeInfoRequest(request, answer)) {
                 return Optional.empty();
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            time.sleep(RETRY_DELAY);
         }
         return Optional.empty();
     }
@@ -372,11 +374,11 @@ public final class ClusterProbe {
         return isRejectedNodeInfoRequest(request, sendOnce(client, PeerAddressResolver.endpoint(address), request));
     }
 
-    private static Optional<PeerRpcResponse> sendOnce(PeerClient client, Endpoint peer, PeerRpcRequest request)
+    private Optional<PeerRpcResponse> sendOnce(PeerClient client, Endpoint peer, PeerRpcRequest request)
             throws InterruptedException {
         CompletableFuture<Optional<PeerRpcResponse>> answer = new CompletableFuture<>();
         try {
-            client.connect(peer).get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            time.get(client.connect(peer), MAX_WAIT);
             client.invokeAsync(
                     peer,
                     request,
@@ -384,7 +386,7 @@ public final class ClusterProbe {
                     (response, failure) -> answer.complete(
                             response instanceof PeerRpcResponse given ? Optional.of(given) : Optional.empty()),
                     REQUEST_MILLIS);
-            return answer.get(2 * REQUEST_MILLIS, TimeUnit.MILLISECONDS);
+            return time.get(answer, Duration.ofMillis(2 * REQUEST_MILLIS));
         } catch (RemotingException | ExecutionException | TimeoutException failed) {
             return Optional.empty();
         }

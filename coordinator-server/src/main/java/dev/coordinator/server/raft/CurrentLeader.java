@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -12,17 +13,25 @@ import java.util.function.BooleanSupplier;
  */
 final class CurrentLeader {
 
-    private static final long POLL_MILLIS = 20;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** Much longer than an election, and than the time between two heartbeats. */
     private static final long LONG_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Time time;
+
     private volatile Optional<PeerId> leader = Optional.empty();
-    private volatile long lastContactNanos = System.nanoTime();
-    private volatile long changedNanos = lastContactNanos;
+    private volatile long lastContactNanos;
+    private volatile long changedNanos;
     private volatile Runnable knownListener = () -> {};
+
+    CurrentLeader(Time time) {
+        this.time = time;
+        this.lastContactNanos = time.nanoTime();
+        this.changedNanos = lastContactNanos;
+    }
 
     /** Calls {@code listener} on the apply thread whenever a leader becomes known. To be called once. */
     void onKnown(Runnable listener) {
@@ -35,7 +44,7 @@ final class CurrentLeader {
 
     /** Records a message from another node that leads. */
     void recordContact() {
-        lastContactNanos = System.nanoTime();
+        lastContactNanos = time.nanoTime();
     }
 
     /**
@@ -43,23 +52,23 @@ final class CurrentLeader {
      * still name a leader then, for example if this node was frozen.
      */
     boolean isSilentForLong() {
-        return System.nanoTime() - lastContactNanos >= LONG_SILENCE_NANOS;
+        return time.nanoTime() - lastContactNanos >= LONG_SILENCE_NANOS;
     }
 
     /** Whether there has been no message from a leader, and no change of leader, for this long. */
-    boolean isSilentFor(Duration time) {
-        return System.nanoTime() - lastContactNanos >= time.toNanos();
+    boolean isSilentFor(Duration duration) {
+        return time.nanoTime() - lastContactNanos >= duration.toNanos();
     }
 
     /** Whether the leader has been the same for a minute. */
     boolean isStable() {
-        return leader.isPresent() && System.nanoTime() - changedNanos >= STABLE_NANOS;
+        return leader.isPresent() && time.nanoTime() - changedNanos >= STABLE_NANOS;
     }
 
     void set(Optional<PeerId> now) {
         synchronized (this) {
             leader = now;
-            lastContactNanos = System.nanoTime();
+            lastContactNanos = time.nanoTime();
             changedNanos = lastContactNanos;
             notifyAll();
         }
@@ -75,12 +84,12 @@ final class CurrentLeader {
      */
     synchronized boolean awaitOtherThan(PeerId self, Duration atMost, BooleanSupplier shouldAbort)
             throws InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
+        long end = time.nanoTime() + atMost.toNanos();
         while (leader.filter(other -> !other.equals(self)).isEmpty()) {
-            if (System.nanoTime() - end >= 0 || shouldAbort.getAsBoolean()) {
+            if (time.nanoTime() - end >= 0 || shouldAbort.getAsBoolean()) {
                 return false;
             }
-            wait(POLL_MILLIS);
+            time.waitOn(this, POLL_INTERVAL);
         }
         return true;
     }

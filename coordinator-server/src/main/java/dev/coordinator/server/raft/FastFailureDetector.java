@@ -1,11 +1,10 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +34,7 @@ final class FastFailureDetector {
     private final Duration electionTimeout;
     private final LeaderTimeouts leaderTimeouts;
     private final Executor executor;
+    private final Time time;
     private boolean shortened;
 
     /** Sets how this node watches its leader. May block on the lock of the JRaft node. */
@@ -61,7 +61,9 @@ final class FastFailureDetector {
             CurrentLeader currentLeader,
             Duration electionTimeout,
             LeaderTimeouts leaderTimeouts,
-            Executor executor) {
+            Executor executor,
+            Time time) {
+        this.time = time;
         this.self = self;
         this.members = members;
         this.currentLeader = currentLeader;
@@ -88,8 +90,7 @@ final class FastFailureDetector {
         Duration timeout = electionTimeout.dividedBy(TIMEOUT_DIVISOR);
         leaderTimeouts.set(timeout.multipliedBy(1 + survivorsBefore(lostLeader)), timeout);
         LOG.info("event=leader-connection-closed leader={}", lostLeader.getEndpoint());
-        CompletableFuture.delayedExecutor(electionTimeout.toMillis(), TimeUnit.MILLISECONDS, executor)
-                .execute(this::restoreTimeouts);
+        var unused = time.schedule(electionTimeout, () -> executor.execute(this::restoreTimeouts));
     }
 
     /** How many surviving nodes check before this one. */

@@ -21,6 +21,7 @@ import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -52,6 +53,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final Executor snapshotWriter;
     private final SnapshotTrigger snapshotTrigger;
     private final LogMetrics meter;
+    private final Time time;
     private final LogChecksumHistory checksum = new LogChecksumHistory();
     private final WorkMarker work = new WorkMarker();
     private volatile long appliedIndex;
@@ -64,7 +66,9 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
             CurrentLeader currentLeader,
             Executor snapshotWriter,
             SnapshotTrigger snapshotTrigger,
-            LogMetrics meter) {
+            LogMetrics meter,
+            Time time) {
+        this.time = time;
         this.self = self;
         this.stateMachine = stateMachine;
         this.fatalErrorLatch = fatalErrorLatch;
@@ -188,7 +192,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
      */
     private Status save(long index, LogChecksum applied, SnapshotSource source, SnapshotWriter writer) {
         Path folder = Path.of(writer.getPath());
-        long began = System.nanoTime();
+        long began = time.nanoTime();
         try (source) {
             if (!Files.isDirectory(folder)) {
                 throw new IOException(
@@ -200,7 +204,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
             SnapshotMetadata.write(folder, writer.getCurrentMeta());
             SnapshotChecksum.write(folder, writer.getCurrentMeta().getLastIncludedIndex(), applied);
             Files.delete(spare);
-            meter.snapshotTaken(System.nanoTime() - began);
+            meter.snapshotTaken(time.nanoTime() - began);
             SnapshotFiles.reportSize(folder, index, meter);
             return writer.addFile(SnapshotFiles.NAME)
                             && writer.addFile(SnapshotMetadata.NAME)

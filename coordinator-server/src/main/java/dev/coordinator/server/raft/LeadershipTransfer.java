@@ -8,12 +8,12 @@ import com.alipay.sofa.jraft.error.RaftError;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.membership.LeaderCandidates;
 import dev.coordinator.server.membership.VoterConfiguration;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +33,16 @@ final class LeadershipTransfer {
     private final CurrentLeader currentLeader;
     private final PeerAddressResolver peerAddressResolver;
     private final VoterConfiguration voterConfiguration;
+    private final Time time;
 
     LeadershipTransfer(
             Node node,
             PeerId self,
             CurrentLeader currentLeader,
             PeerAddressResolver peerAddressResolver,
-            VoterConfiguration voterConfiguration) {
+            VoterConfiguration voterConfiguration,
+            Time time) {
+        this.time = time;
         this.node = node;
         this.self = self;
         this.currentLeader = currentLeader;
@@ -52,7 +55,7 @@ final class LeadershipTransfer {
      * drained last.
      */
     void run() throws InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long end = time.nanoTime() + TIMEOUT.toNanos();
         List<PeerId> candidates = rank(reachableMembers());
         for (PeerId candidate : candidates) {
             if (transferTo(candidate, end)) {
@@ -81,14 +84,13 @@ final class LeadershipTransfer {
 
     /** Processes the responses on this thread until all have arrived or the time is over. */
     private List<PeerId> rank(List<ClusterMember> candidates) throws InterruptedException {
-        long end = System.nanoTime() + QUERY_TIMEOUT.toNanos();
+        long end = time.nanoTime() + QUERY_TIMEOUT.toNanos();
         AtomicBoolean complete = new AtomicBoolean();
         BlockingQueue<Runnable> responses = new LinkedBlockingQueue<>();
         LeaderCandidates leaderCandidates = new LeaderCandidates(candidates, all -> complete.set(true));
         leaderCandidates.query(voterConfiguration, responses::add);
         while (!complete.get()) {
-            Optional<Runnable> response =
-                    Optional.ofNullable(responses.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+            Optional<Runnable> response = time.poll(responses, Duration.ofNanos(end - time.nanoTime()));
             response.ifPresent(Runnable::run);
             if (response.isEmpty()) {
                 break;
@@ -101,7 +103,7 @@ final class LeadershipTransfer {
 
     /** JRaft reports EBUSY while a leader has not committed its first entry; this passes. */
     private boolean transferTo(PeerId candidate, long end) throws InterruptedException {
-        long left = end - System.nanoTime();
+        long left = end - time.nanoTime();
         while (isLeader() && left > 0) {
             Status asked = node.transferLeadershipTo(candidate);
             if (asked.isOk()) {
@@ -113,7 +115,7 @@ final class LeadershipTransfer {
             if (currentLeader.awaitOtherThan(self, RETRY_PAUSE, () -> false)) {
                 return true;
             }
-            left = end - System.nanoTime();
+            left = end - time.nanoTime();
         }
         return false;
     }

@@ -1,11 +1,12 @@
 package dev.coordinator.server.raft;
 
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.time.Time;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -30,17 +31,17 @@ final class LogPositionFile implements Closeable {
     /** A second write for each entry would slow down every command. */
     private static final long PERIOD_MILLIS = 1_000;
 
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(1, NonRejectingExecutors.threadFactory("raft-position"));
+    private final ScheduledExecutorService executor;
     private final Path file;
     private final LongSupplier position;
     private long written;
     private boolean isFailing;
 
     /** @param position index of the last entry that is committed and on the disk */
-    LogPositionFile(Path folder, LongSupplier position) throws IOException {
+    LogPositionFile(Path folder, LongSupplier position, Time time) throws IOException {
         this.file = folder.resolve(NAME);
         this.position = position;
+        this.executor = time.newScheduler(NonRejectingExecutors.threadFactory("raft-position"));
         this.written = read(folder);
     }
 

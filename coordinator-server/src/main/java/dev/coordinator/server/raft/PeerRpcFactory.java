@@ -11,6 +11,7 @@ import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.server.raft.transport.PeerRpc;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class PeerRpcFactory implements RaftRpcFactory {
 
     /** Nothing to register: {@link PeerRpc} has the parsers. */
+    /** JRaft creates this factory, and its own timers follow the machine's clock too. */
+    private final Time time = Time.system();
+
     @Override
     public void registerProtobufSerializer(String className, Object... arguments) {}
 
     @Override
     public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
-        RpcClient client = new PeerClient();
+        RpcClient client = new PeerClient(time);
         if (helper != null) {
             helper.config(client);
         }
@@ -53,7 +57,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     /** Creates a server without TLS. Nodes create their own {@link PeerServer} instead. */
     @Override
     public RpcServer createRpcServer(Endpoint bind, @Nullable ConfigHelper<RpcServer> helper) {
-        RpcServer server = new PeerServer(bind, Optional.empty(), PeerHostVerifier.ANY, () -> {});
+        RpcServer server = new PeerServer(bind, Optional.empty(), PeerHostVerifier.ANY, () -> {}, time);
         if (helper != null) {
             helper.config(server);
         }

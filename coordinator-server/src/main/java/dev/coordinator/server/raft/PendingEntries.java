@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
+import dev.coordinator.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,10 +25,13 @@ final class PendingEntries {
 
     private final Set<PendingEntry> unsettled = ConcurrentHashMap.newKeySet();
     private final FatalErrorLatch fatalErrorLatch;
+    private final Time time;
     private final AtomicLong applied = new AtomicLong();
-    private volatile long refusedUntilNanos = System.nanoTime();
+    private volatile long refusedUntilNanos;
 
-    PendingEntries(FatalErrorLatch fatalErrorLatch) {
+    PendingEntries(FatalErrorLatch fatalErrorLatch, Time time) {
+        this.time = time;
+        this.refusedUntilNanos = time.nanoTime();
         this.fatalErrorLatch = fatalErrorLatch;
     }
 
@@ -42,7 +46,7 @@ final class PendingEntries {
      * {@link WorkMarker#IDLE}.
      */
     long waiting() {
-        return unsettled.isEmpty() && System.nanoTime() - refusedUntilNanos >= 0 ? WorkMarker.IDLE : applied.get() + 1;
+        return unsettled.isEmpty() && time.nanoTime() - refusedUntilNanos >= 0 ? WorkMarker.IDLE : applied.get() + 1;
     }
 
     void failAll(AppendFailure failure) {
@@ -61,7 +65,7 @@ final class PendingEntries {
         /** The proposal; empty if it has already failed. */
         Optional<Proposal> takeProposal() {
             applied.incrementAndGet();
-            refusedUntilNanos = System.nanoTime();
+            refusedUntilNanos = time.nanoTime();
             return unsettled.remove(this) ? Optional.of(proposal) : Optional.empty();
         }
 
@@ -70,7 +74,7 @@ final class PendingEntries {
                 return;
             }
             if (failure == AppendFailure.BUSY) {
-                refusedUntilNanos = System.nanoTime() + REFUSED_NANOS;
+                refusedUntilNanos = time.nanoTime() + REFUSED_NANOS;
             }
             try {
                 proposal.failed(failure);

@@ -7,6 +7,7 @@ import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.ProgressSample;
 import dev.coordinator.server.membership.ProgressRule.ProgressVerdict;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,8 +46,7 @@ final class ProgressMonitor {
     /** A peer has the log if it has what this node had applied this many checks ago. */
     private static final int CHECKS_OF_LAG = 10;
 
-    private final ScheduledThreadPoolExecutor checks =
-            new ScheduledThreadPoolExecutor(1, NonRejectingExecutors.threadFactory("raft-progress"));
+    private final ScheduledExecutorService checks;
     private final ThreadPoolExecutor transfers = NonRejectingExecutors.withQueue("raft-hand-over", 1);
     private final ThreadPoolExecutor notifications = NonRejectingExecutors.withQueue("raft-stall", 1);
     private final MemoryPressure memory = MemoryPressure.ofThisProcess();
@@ -57,6 +57,7 @@ final class ProgressMonitor {
     private final Deque<Long> appliedLately = new ArrayDeque<>();
     private final ProgressRule rule;
     private final Subject subject;
+    private final Time time;
 
     private volatile Consumer<Boolean> listener = isStalled -> {};
     private volatile NodeInfo.NodeProgress progress;
@@ -87,8 +88,10 @@ final class ProgressMonitor {
     private record PeerReport(NodeInfo info, long askedAtCheck) {}
 
     /** @param sources by cause, the number of the work in progress, see {@link WorkMarker} */
-    ProgressMonitor(Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources) {
+    ProgressMonitor(Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources, Time time) {
+        this.time = time;
         this.subject = subject;
+        this.checks = time.newScheduler(NonRejectingExecutors.threadFactory("raft-progress"));
         rule = new ProgressRule(electionTimeout);
         progress = rule.progress();
         work.putAll(sources);
@@ -96,7 +99,7 @@ final class ProgressMonitor {
 
     @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.
     void start() {
-        lastCheckNanos = System.nanoTime();
+        lastCheckNanos = time.nanoTime();
         long period = ProgressRule.PERIOD.toNanos();
         checks.scheduleWithFixedDelay(this::checkGuarded, period, period, TimeUnit.NANOSECONDS);
     }
@@ -129,7 +132,7 @@ final class ProgressMonitor {
     }
 
     private void check() {
-        long now = System.nanoTime();
+        long now = time.nanoTime();
         long elapsed = now - lastCheckNanos;
         lastCheckNanos = now;
         long check = ++checkCount;

@@ -41,6 +41,7 @@ import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -77,7 +78,7 @@ public final class RaftNode implements ReplicatedLog {
     private final PeerId self;
     private final FatalErrorLatch fatalErrorLatch;
     private final PendingEntries pending;
-    private final CurrentLeader currentLeader = new CurrentLeader();
+    private final CurrentLeader currentLeader;
     private final RaftExecutors executors = new RaftExecutors();
     private final VerifyingStorageFactory storage;
     private final JRaftNodeOptions options;
@@ -92,6 +93,7 @@ public final class RaftNode implements ReplicatedLog {
     private final CandidacyBackoff candidacyBackoff;
     private final ProgressMonitor progressMonitor;
     private final int drainingTimeoutMillis;
+    private final Time time;
     private volatile boolean draining;
     private volatile String report = "";
     private volatile boolean stopping;
@@ -104,36 +106,47 @@ public final class RaftNode implements ReplicatedLog {
             RosterHolder rosterHolder,
             ReplicatedStateMachine consumer,
             LogMetrics meter,
-            FailStop failStop) {
+            FailStop failStop,
+            Time time) {
+        this.time = time;
         this.directory = directory;
+        currentLeader = new CurrentLeader(time);
         peerAddressResolver = new PeerAddressResolver(rosterHolder);
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
         rosterFile = new RosterFile(directory.roster(), rosterHolder);
         name = settings.self();
         self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
-        pending = new PendingEntries(fatalErrorLatch);
-        storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, meter);
-        snapshotSendCheck = new SnapshotSendCheck(directory.snapshots(), consumer, this::requestSnapshot, meter);
+        pending = new PendingEntries(fatalErrorLatch, time);
+        storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, meter, time);
+        snapshotSendCheck = new SnapshotSendCheck(directory.snapshots(), consumer, this::requestSnapshot, meter, time);
         node = RaftServiceFactory.createRaftNode(settings.group(), self);
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
         stateMachine = new JRaftStateMachineAdapter(
-                self, consumer, fatalErrorLatch, currentLeader, executors.snapshots(), snapshotTrigger, meter);
-        sampler = new StatusSampler(node, storage);
+                self, consumer, fatalErrorLatch, currentLeader, executors.snapshots(), snapshotTrigger, meter, time);
+        sampler = new StatusSampler(node, storage, time);
         peers = new RaftPeerTransport(
-                settings.clusterId(), name, peerAddressResolver, settings.tls(), this::nodeInfo, this::receiveRoster);
+                settings.clusterId(),
+                name,
+                peerAddressResolver,
+                settings.tls(),
+                this::nodeInfo,
+                this::receiveRoster,
+                time);
         server = new PeerServer(
                 PeerAddressResolver.endpoint(settings.bind()),
                 settings.tls(),
                 new PeerHostVerifier(peerAddressResolver::hosts, this::mayHaveOutdatedRoster),
-                meter::connectionRejected);
+                meter::connectionRejected,
+                time);
         failureDetector = new FastFailureDetector(
                 self,
                 peerAddressResolver::peerIds,
                 currentLeader,
                 settings.electionTimeout(),
                 this::setLeaderTimeouts,
-                executors.requests());
+                executors.requests(),
+                time);
         candidacyBackoff = new CandidacyBackoff(settings.electionTimeout(), new SplittableRandom());
         progressMonitor = new ProgressMonitor(
                 settings.electionTimeout(),
@@ -142,7 +155,8 @@ public final class RaftNode implements ReplicatedLog {
                         StallCause.DISK, storage::write,
                         StallCause.APPLY, stateMachine.work()::current,
                         StallCause.BACKLOG, sampler.backlog()::current,
-                        StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE));
+                        StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE),
+                time);
         progressMonitor.watch(sampler.executor());
         drainingTimeoutMillis = Math.toIntExact(
                 Math.max(MIN_DRAINING_TIMEOUT_MILLIS, settings.electionTimeout().toMillis()));
@@ -166,12 +180,13 @@ public final class RaftNode implements ReplicatedLog {
             RosterHolder rosterHolder,
             ReplicatedStateMachine consumer,
             LogMetrics meter,
-            FailStop failStop)
+            FailStop failStop,
+            Time time)
             throws IOException {
         JRaftProcessSetup.prepare(settings.group());
         DataDirectory directory = DataDirectory.open(settings.directory(), settings.clusterId(), settings.self());
         try (StartDiagnosis diagnosis = new StartDiagnosis(failStop)) {
-            RaftNode starting = new RaftNode(settings, directory, rosterHolder, consumer, meter, diagnosis);
+            RaftNode starting = new RaftNode(settings, directory, rosterHolder, consumer, meter, diagnosis, time);
             try {
                 starting.joinGroup(settings, diagnosis);
                 diagnosis.markStarted(directory.log().toString());
@@ -384,7 +399,7 @@ public final class RaftNode implements ReplicatedLog {
         closed = true;
         progressMonitor.close();
         try {
-            new LeadershipTransfer(node, self, currentLeader, peerAddressResolver, voterConfiguration()).run();
+            new LeadershipTransfer(node, self, currentLeader, peerAddressResolver, voterConfiguration(), time).run();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -445,17 +460,20 @@ public final class RaftNode implements ReplicatedLog {
             if (vote.getPreVote()) {
                 return mayStand();
             }
-            candidacyBackoff.recordCandidacy(vote.getTerm(), System.nanoTime());
+            candidacyBackoff.recordCandidacy(vote.getTerm(), time.nanoTime());
         }
         return PeerClient.ALLOWED;
     }
 
     private CompletableFuture<Boolean> mayStand() {
         boolean mayStand = currentLeader.isSilentFor(progressMonitor.electionDelay());
-        Duration delay = candidacyBackoff.delay(System.nanoTime());
-        return delay.isZero()
-                ? CompletableFuture.completedFuture(mayStand)
-                : new CompletableFuture<Boolean>().completeOnTimeout(mayStand, delay.toNanos(), TimeUnit.NANOSECONDS);
+        Duration delay = candidacyBackoff.delay(time.nanoTime());
+        if (delay.isZero()) {
+            return CompletableFuture.completedFuture(mayStand);
+        }
+        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
+        var unused = time.schedule(delay, () -> delayed.complete(mayStand));
+        return delayed;
     }
 
     private void initialize(StartDiagnosis diagnosis) throws RaftStartException {

@@ -17,12 +17,14 @@ import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerRequestHandler;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -48,6 +50,7 @@ final class RaftPeerTransport implements PeerTransport {
     private final Consumer<byte[]> rosterReceiver;
     private final PeerAddressResolver peerAddressResolver;
     private final PeerClient client;
+    private final Time time;
     private final ThreadPoolExecutor executor = NonRejectingExecutors.withQueue("raft-peers", THREADS);
     private final AtomicReference<Optional<PeerRequestHandler>> service = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -62,13 +65,15 @@ final class RaftPeerTransport implements PeerTransport {
             PeerAddressResolver peerAddressResolver,
             Optional<ListenerTls> tls,
             Supplier<NodeInfo> nodeInfo,
-            Consumer<byte[]> rosterReceiver) {
+            Consumer<byte[]> rosterReceiver,
+            Time time) {
+        this.time = time;
         this.rosterReceiver = rosterReceiver;
         this.clusterId = clusterId;
         this.self = self;
         this.peerAddressResolver = peerAddressResolver;
         this.nodeInfo = nodeInfo;
-        this.client = new PeerClient();
+        this.client = new PeerClient(time);
         tls.ifPresent(client::enableTls);
     }
 
@@ -163,11 +168,14 @@ final class RaftPeerTransport implements PeerTransport {
     private void connectThenTransmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
         Duration half = timeout.dividedBy(2);
         Duration connectTimeout = half.compareTo(MAX_CONNECT) < 0 ? half : MAX_CONNECT;
-        client.connect(to)
-                .copy()
-                .completeOnTimeout(null, connectTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync(
-                        (done, failure) -> transmit(to, message, timeout.minus(connectTimeout), reply), executor);
+        CompletableFuture<Void> attempt = client.connect(to).copy();
+        Future<?> timer = time.schedule(connectTimeout, () -> attempt.complete(null));
+        attempt.whenCompleteAsync(
+                (done, failure) -> {
+                    timer.cancel(false);
+                    transmit(to, message, timeout.minus(connectTimeout), reply);
+                },
+                executor);
     }
 
     private void transmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {

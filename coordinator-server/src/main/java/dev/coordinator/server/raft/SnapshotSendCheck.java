@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +28,17 @@ final class SnapshotSendCheck {
     private final ReplicatedStateMachine stateMachine;
     private final Runnable takeSnapshot;
     private final LogMetrics meter;
+    private final Time time;
     private long verifiedIndex;
     private long verifiedAtNanos;
     private long damagedIndex;
     private long damagedAtNanos;
-    private long replaceAtNanos = System.nanoTime();
+    private long replaceAtNanos;
 
-    SnapshotSendCheck(Path snapshots, ReplicatedStateMachine stateMachine, Runnable takeSnapshot, LogMetrics meter) {
+    SnapshotSendCheck(
+            Path snapshots, ReplicatedStateMachine stateMachine, Runnable takeSnapshot, LogMetrics meter, Time time) {
+        this.time = time;
+        this.replaceAtNanos = time.nanoTime();
         this.snapshots = snapshots;
         this.stateMachine = stateMachine;
         this.takeSnapshot = takeSnapshot;
@@ -42,14 +47,14 @@ final class SnapshotSendCheck {
 
     /** Whether the snapshot that ends with this entry may be sent. */
     boolean maySend(long index) {
-        boolean wasVerified = index == verifiedIndex && System.nanoTime() - verifiedAtNanos < VERIFIED_NANOS;
+        boolean wasVerified = index == verifiedIndex && time.nanoTime() - verifiedAtNanos < VERIFIED_NANOS;
         // The error may have been transient.
-        boolean wasDamaged = index == damagedIndex && System.nanoTime() - damagedAtNanos < VERIFIED_NANOS;
+        boolean wasDamaged = index == damagedIndex && time.nanoTime() - damagedAtNanos < VERIFIED_NANOS;
         if (!wasDamaged && (wasVerified || verify(index))) {
             return true;
         }
-        if (System.nanoTime() - replaceAtNanos >= 0) {
-            replaceAtNanos = System.nanoTime() + BETWEEN_REPLACEMENTS_NANOS;
+        if (time.nanoTime() - replaceAtNanos >= 0) {
+            replaceAtNanos = time.nanoTime() + BETWEEN_REPLACEMENTS_NANOS;
             // JRaft takes no second snapshot at the same entry, so an idle cluster succeeds at the next attempt.
             stateMachine.requestEntry();
             takeSnapshot.run();
@@ -62,11 +67,11 @@ final class SnapshotSendCheck {
         try {
             SnapshotFiles.verify(snapshot, index, stateMachine);
             verifiedIndex = index;
-            verifiedAtNanos = System.nanoTime();
+            verifiedAtNanos = time.nanoTime();
             return true;
         } catch (IOException damaged) {
             damagedIndex = index;
-            damagedAtNanos = System.nanoTime();
+            damagedAtNanos = time.nanoTime();
             if (Files.exists(snapshot)) { // Otherwise a newer one may have replaced it.
                 meter.snapshotDamaged();
                 LOG.error("event=snapshot-damaged snapshot={} why=\"{}\"", snapshot, damaged.toString());

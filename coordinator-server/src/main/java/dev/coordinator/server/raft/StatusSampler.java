@@ -3,11 +3,12 @@ package dev.coordinator.server.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.State;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,16 +21,16 @@ final class StatusSampler {
 
     private static final long PERIOD_MILLIS = 100;
 
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(1, NonRejectingExecutors.threadFactory("raft-status"));
+    private final ScheduledExecutorService executor;
     private final Node node;
     private final VerifyingStorageFactory storage;
     private final ApplyBacklog backlog = new ApplyBacklog();
     private volatile Sample latest = new Sample(0, 0, 0, Optional.empty());
 
-    StatusSampler(Node node, VerifyingStorageFactory storage) {
+    StatusSampler(Node node, VerifyingStorageFactory storage, Time time) {
         this.node = node;
         this.storage = storage;
+        this.executor = time.newScheduler(NonRejectingExecutors.threadFactory("raft-status"));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.

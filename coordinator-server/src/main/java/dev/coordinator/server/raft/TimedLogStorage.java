@@ -8,6 +8,7 @@ import com.codahale.metrics.Clock;
 import com.codahale.metrics.SlidingTimeWindowArrayReservoir;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
 
     private final WriteLatencyWindow times;
     private final FatalErrorLatch fatalErrorLatch;
+    private final Time time;
     private final WorkMarker work = new WorkMarker();
     private volatile Optional<LastEntry> lastEntry = Optional.empty();
     private volatile Optional<LogPositionFile> position = Optional.empty();
@@ -53,8 +55,10 @@ final class TimedLogStorage extends RocksDBLogStorage {
     private record LastEntry(long index, LogEntry entry) {}
 
     /** @param fatalErrorLatch raised if JRaft overwrites an applied entry */
-    TimedLogStorage(String path, RaftOptions options, WriteLatencyWindow times, FatalErrorLatch fatalErrorLatch) {
+    TimedLogStorage(
+            String path, RaftOptions options, WriteLatencyWindow times, FatalErrorLatch fatalErrorLatch, Time time) {
         super(path, options);
+        this.time = time;
         this.times = times;
         this.fatalErrorLatch = fatalErrorLatch;
     }
@@ -62,7 +66,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
     /** Starts to record in {@code folder} how far the log reaches. */
     void trackPosition(Path folder, LongSupplier applied) throws IOException {
         durableIndex = getLastLogIndex();
-        LogPositionFile file = new LogPositionFile(folder, () -> Math.min(applied.getAsLong(), durableIndex));
+        LogPositionFile file = new LogPositionFile(folder, () -> Math.min(applied.getAsLong(), durableIndex), time);
         position = Optional.of(file);
         file.start();
     }
@@ -193,36 +197,35 @@ final class TimedLogStorage extends RocksDBLogStorage {
         private static final long MAX_NANOS = TimeUnit.MICROSECONDS.toNanos((1 << 30) - 1);
         private static final long IDLE = Long.MIN_VALUE;
 
-        private final LongSupplier monotonicNanos;
+        private final Time time;
         private final LogMetrics meter;
         private final SlidingTimeWindowArrayReservoir finished;
         private volatile long startedNanos = IDLE;
 
         /**
-         * @param monotonicNanos a clock like {@link System#nanoTime}
          * @param meter receives the duration of each write
          */
-        WriteLatencyWindow(LongSupplier monotonicNanos, LogMetrics meter) {
-            this.monotonicNanos = monotonicNanos;
+        WriteLatencyWindow(LogMetrics meter, Time time) {
+            this.time = time;
             this.meter = meter;
             this.finished = new SlidingTimeWindowArrayReservoir(WINDOW.toSeconds(), TimeUnit.SECONDS, new Clock() {
                 @Override
                 public long getTick() {
-                    return monotonicNanos.getAsLong();
+                    return time.nanoTime();
                 }
             });
         }
 
         long nowNanos() {
-            return monotonicNanos.getAsLong();
+            return time.nanoTime();
         }
 
         void writeStarted() {
-            startedNanos = monotonicNanos.getAsLong();
+            startedNanos = time.nanoTime();
         }
 
         void writeEnded() {
-            long nanos = monotonicNanos.getAsLong() - startedNanos;
+            long nanos = time.nanoTime() - startedNanos;
             startedNanos = IDLE;
             finished.update(nanos);
             meter.written(nanos);
@@ -233,7 +236,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
             long[] nanos = finished.getSnapshot().getValues();
             if (started != IDLE) {
                 nanos = Arrays.copyOf(nanos, nanos.length + 1);
-                nanos[nanos.length - 1] = monotonicNanos.getAsLong() - started;
+                nanos[nanos.length - 1] = time.nanoTime() - started;
                 Arrays.sort(nanos);
             }
             return new WriteLatency(

@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.util.Utils;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(VerifyingSnapshotStorage.class);
-    private static final RateLimiter LOG_LIMIT = RateLimiter.ofLogLines();
+    private final RateLimiter logLimiter;
 
     /** The leader would send the same files again with its next heartbeat. */
     private static final long PAUSE_AFTER_DAMAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -43,12 +44,16 @@ final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     private final RaftOptions options;
     private final ReplicatedStateMachine stateMachine;
     private final LogMetrics meter;
+    private final Time time;
     private volatile Optional<Download> download = Optional.empty();
-    private volatile long pausedUntilNanos = System.nanoTime();
+    private volatile long pausedUntilNanos;
     private volatile boolean wasOpened;
 
-    VerifyingSnapshotStorage(NodeOptions options, ReplicatedStateMachine stateMachine, LogMetrics meter) {
+    VerifyingSnapshotStorage(NodeOptions options, ReplicatedStateMachine stateMachine, LogMetrics meter, Time time) {
         super(options.getSnapshotUri(), options.getSnapshotTempUri(), options.getRaftOptions());
+        this.time = time;
+        this.logLimiter = RateLimiter.ofLogLines(time);
+        this.pausedUntilNanos = time.nanoTime();
         this.folder = Path.of(options.getSnapshotUri());
         this.options = options.getRaftOptions();
         this.stateMachine = stateMachine;
@@ -76,7 +81,7 @@ final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
         Download next = new Download();
         next.setStorage(this);
-        if (System.nanoTime() - pausedUntilNanos < 0 || !next.init(uri, copierOptions)) {
+        if (time.nanoTime() - pausedUntilNanos < 0 || !next.init(uri, copierOptions)) {
             return null;
         }
         download = Optional.of(next);
@@ -181,9 +186,9 @@ final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
         }
 
         private void reportDamage(IOException damaged) {
-            pausedUntilNanos = System.nanoTime() + PAUSE_AFTER_DAMAGE_NANOS;
+            pausedUntilNanos = time.nanoTime() + PAUSE_AFTER_DAMAGE_NANOS;
             meter.snapshotDamaged();
-            if (LOG_LIMIT.tryAcquire()) {
+            if (logLimiter.tryAcquire()) {
                 LOG.error("event=snapshot-rejected index={} why=\"{}\"", getSnapshotIndex(), damaged.toString());
             }
         }

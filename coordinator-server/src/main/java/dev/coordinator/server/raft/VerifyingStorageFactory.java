@@ -15,6 +15,7 @@ import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,14 +34,17 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
     private final WriteLatencyWindow writes;
     private final ReplicatedStateMachine stateMachine;
     private final LogMetrics meter;
+    private final Time time;
     private volatile @Nullable TimedLogStorage log;
     private volatile @Nullable VoteFile meta;
 
-    VerifyingStorageFactory(FatalErrorLatch fatalErrorLatch, ReplicatedStateMachine stateMachine, LogMetrics meter) {
+    VerifyingStorageFactory(
+            FatalErrorLatch fatalErrorLatch, ReplicatedStateMachine stateMachine, LogMetrics meter, Time time) {
+        this.time = time;
         this.stateMachine = stateMachine;
         this.meter = meter;
         this.fatalErrorLatch = fatalErrorLatch;
-        writes = new WriteLatencyWindow(System::nanoTime, meter);
+        writes = new WriteLatencyWindow(meter, time);
     }
 
     @Override
@@ -53,7 +57,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
         } catch (IOException unreadable) {
             throw new IllegalStateException("the log in " + uri + " can't be read: " + unreadable, unreadable);
         }
-        TimedLogStorage created = new TimedLogStorage(uri, options, writes, fatalErrorLatch);
+        TimedLogStorage created = new TimedLogStorage(uri, options, writes, fatalErrorLatch, time);
         log = created;
         return created;
     }
@@ -90,7 +94,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
                         missing.getMessage() + "; " + DataDirectory.replacementAdvice(), missing);
             }
         }
-        return new VerifyingSnapshotStorage(options, stateMachine, meter);
+        return new VerifyingSnapshotStorage(options, stateMachine, meter, time);
     }
 
     /** Latency of the latest writes to the log. */

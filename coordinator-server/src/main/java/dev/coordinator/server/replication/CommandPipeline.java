@@ -18,13 +18,13 @@ import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +63,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private final CommandQueue commandQueue;
     private final LeaderClock clock;
     private final Executor callbackExecutor;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private final LogMetrics metrics;
     private final PeerMessageHandler peerMessageHandler;
     /** Forwarded batches without a response, with the time at which each request was sent. */
@@ -81,22 +81,16 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     /**
      * Creates a pipeline that knows no leader until {@link #connect} is called.
      *
-     * @param monotonicNanos a clock that never goes back
-     * @param wallMillis the wall clock, for display only
      * @param callbackExecutor runs the callbacks of commands that failed or were completed by another node, in order; must
      *     never reject a task, nor run it on the calling thread
+     * @param time its monotonic clock advances cluster time; its wall clock is for display only
      * @param metrics records the batches of this node while it is the leader
      */
-    public CommandPipeline(
-            AdmissionPolicy admissionPolicy,
-            LongSupplier monotonicNanos,
-            LongSupplier wallMillis,
-            Executor callbackExecutor,
-            LogMetrics metrics) {
+    public CommandPipeline(AdmissionPolicy admissionPolicy, Executor callbackExecutor, LogMetrics metrics, Time time) {
         this.commandQueue = new CommandQueue(admissionPolicy);
-        this.clock = new LeaderClock(monotonicNanos, wallMillis);
+        this.clock = new LeaderClock(time);
         this.callbackExecutor = callbackExecutor;
-        this.monotonicNanos = monotonicNanos;
+        this.time = time;
         this.metrics = metrics;
         this.peerMessageHandler = new PeerMessageHandler(this, callbackExecutor);
     }
@@ -218,7 +212,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     private void enqueue(PendingCommand pendingCommand, boolean urgent) {
         if (commandQueue.isEmpty()) {
-            queuedSinceNanos = monotonicNanos.getAsLong();
+            queuedSinceNanos = time.nanoTime();
         }
         commandQueue.add(pendingCommand, urgent);
     }
@@ -300,7 +294,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      * never reported. To be called ten times a second.
      */
     public void tick() {
-        long now = monotonicNanos.getAsLong();
+        long now = time.nanoTime();
         synchronized (lock) {
             commandQueue.markDue();
             dispatch();
@@ -363,7 +357,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      */
     private void applied(AppliedEntry entry, InFlightBatch batch) {
         List<Change> changes = entry.changes();
-        metrics.batchApplied(monotonicNanos.getAsLong() - batch.committedNanos(), changes);
+        metrics.batchApplied(time.nanoTime() - batch.committedNanos(), changes);
         List<Change> urgent =
                 changes.stream().filter(Change::needsImmediateCheckIn).toList();
         boolean announced = !urgent.isEmpty() && urgent.size() <= MAX_ANNOUNCED;
@@ -391,7 +385,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     /** Clock by which batches are measured. */
     long monotonicNanos() {
-        return monotonicNanos.getAsLong();
+        return time.nanoTime();
     }
 
     LogMetrics metrics() {
@@ -472,7 +466,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     private void appendNextBatch(LeaderRoute.Local local, SystemUpdates systemUpdates) {
         List<PendingCommand> commands = commandQueue.takeBatch();
-        long now = monotonicNanos.getAsLong();
+        long now = time.nanoTime();
         metrics.batchClosed(commands.size(), commands.isEmpty() ? 0 : now - queuedSinceNanos);
         queuedSinceNanos = now;
         append(local, commands, systemUpdates);
@@ -480,7 +474,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     private void append(LeaderRoute.Local local, List<PendingCommand> commands, SystemUpdates systemUpdates) {
         InFlightBatch batch = new InFlightBatch(
-                this, local, clock.nextTimestamp(lastAppliedTime), commands, systemUpdates, monotonicNanos.getAsLong());
+                this, local, clock.nextTimestamp(lastAppliedTime), commands, systemUpdates, time.nanoTime());
         local.routeState().batchSent(!commands.isEmpty());
         local.inFlightBatches().add(batch);
         connectedLog().append(local.term(), LogEntryCodec.encode(batch.logEntry()), batch);
@@ -499,7 +493,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     }
 
     private void send(ForwardedBatch batch, PeerMessage request) {
-        forwardedBatches.put(batch, monotonicNanos.getAsLong());
+        forwardedBatches.put(batch, time.nanoTime());
         connectedPeers().send(batch.leader(), PeerMessageCodec.encode(request), FORWARD_TIMEOUT, batch);
     }
 

@@ -2,7 +2,7 @@ package dev.coordinator.server.replication;
 
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
-import java.util.function.LongSupplier;
+import dev.coordinator.time.Time;
 
 /**
  * Clock from which the leader takes the timestamps of log entries.
@@ -17,20 +17,18 @@ final class LeaderClock {
     /** Maximum distance between a timestamp and the last applied one. */
     static final long MAX_AHEAD_MILLIS = 2_000;
 
-    private final LongSupplier monotonicNanos;
-    private final LongSupplier wallMillis;
+    private final Time time;
     private ClusterTime base = ClusterTime.ZERO;
     private long baseNanos;
 
-    LeaderClock(LongSupplier monotonicNanos, LongSupplier wallMillis) {
-        this.monotonicNanos = monotonicNanos;
-        this.wallMillis = wallMillis;
+    LeaderClock(Time time) {
+        this.time = time;
     }
 
     /** Starts a leadership, after all earlier entries have been applied. */
     void start(ClusterTime applied) {
         base = applied;
-        baseNanos = monotonicNanos.getAsLong();
+        baseNanos = time.nanoTime();
     }
 
     /** Timestamp for a batch that is being closed now. */
@@ -39,18 +37,18 @@ final class LeaderClock {
         ClusterTime limit = applied.plusMillis(MAX_AHEAD_MILLIS);
         if (reading.isAfter(limit)) {
             base = limit;
-            baseNanos = monotonicNanos.getAsLong();
+            baseNanos = time.nanoTime();
             reading = limit;
         } else if (applied.isAfter(reading)) {
             // After a failed leadership transfer, entries from before it were applied when the leadership had resumed.
             start(applied);
             reading = applied;
         }
-        return new EntryTimestamp(reading, wallMillis.getAsLong());
+        return new EntryTimestamp(reading, time.millis());
     }
 
     /** Estimate of cluster time, regardless of what has been applied. Never base a decision on it. */
     ClusterTime estimatedTime() {
-        return base.plusMillis((monotonicNanos.getAsLong() - baseNanos) / 1_000_000);
+        return base.plusMillis((time.nanoTime() - baseNanos) / 1_000_000);
     }
 }

@@ -8,6 +8,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.Replica.AppliedIndex;
 import dev.coordinator.server.replication.StateReader.StateCopy;
+import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,19 +35,18 @@ public final class ReplicaReader implements StateReader {
     private final ReadBarrierBatcher barriers;
     private final Replica replica;
     private final Executor queryExecutor;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
 
     /**
      * Creates a reader of {@code replica}.
      *
      * @param queryExecutor runs the queries; may reject them when there are too many
      */
-    public ReplicaReader(
-            CommandSubmitter commandSubmitter, Replica replica, Executor queryExecutor, LongSupplier monotonicNanos) {
+    public ReplicaReader(CommandSubmitter commandSubmitter, Replica replica, Executor queryExecutor, Time time) {
         this.barriers = new ReadBarrierBatcher(commandSubmitter);
         this.replica = replica;
         this.queryExecutor = queryExecutor;
-        this.monotonicNanos = monotonicNanos;
+        this.time = time;
     }
 
     @Override
@@ -89,7 +88,7 @@ public final class ReplicaReader implements StateReader {
 
     @Override
     public <T> void readLinearizable(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
-        long beganNanos = monotonicNanos.getAsLong();
+        long beganNanos = time.nanoTime();
         barriers.await(new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
@@ -107,12 +106,12 @@ public final class ReplicaReader implements StateReader {
 
     /** A leader that is still known after the time for a response is busy. Before that, it was lost. */
     private CommandFailure whyUnanswered(long beganNanos) {
-        boolean timedOut = monotonicNanos.getAsLong() - beganNanos >= CommandPipeline.FORWARD_TIMEOUT.toNanos();
+        boolean timedOut = time.nanoTime() - beganNanos >= CommandPipeline.FORWARD_TIMEOUT.toNanos();
         return timedOut && replica.knowsLeader() ? CommandFailure.OVERLOADED : CommandFailure.NO_LEADER;
     }
 
     private <T> void awaitAndRead(long logIndex, Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
-        long deadline = monotonicNanos.getAsLong() + APPLY_TIMEOUT_NANOS;
+        long deadline = time.nanoTime() + APPLY_TIMEOUT_NANOS;
         replica.appliedIndex().await(logIndex, deadline, new AppliedIndex.Waiter() {
             @Override
             public void reached() {
@@ -128,7 +127,7 @@ public final class ReplicaReader implements StateReader {
 
     /** Fails the reads that have waited too long. To be called periodically. */
     public void tick() {
-        replica.appliedIndex().expireWaiters(monotonicNanos.getAsLong());
+        replica.appliedIndex().expireWaiters(time.nanoTime());
     }
 
     /**

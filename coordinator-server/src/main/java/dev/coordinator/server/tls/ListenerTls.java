@@ -6,6 +6,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
+import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
@@ -14,7 +15,6 @@ import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 
     private final TlsFiles sources;
-    private final InstantSource clock;
+    private final Time time;
     private final Map<ContextKey, ReloadingSslContext> contexts = new LinkedHashMap<>();
     private final ReloadedFiles<LoadedContexts> files;
     private final Map<CertificateEnd, Instant> lastExpiryWarnings = new HashMap<>();
@@ -49,18 +49,18 @@ public final class ListenerTls {
     /** What was made from the files. */
     private record LoadedContexts(TlsMaterial material, Map<ContextKey, SslContext> contexts) {}
 
-    private ListenerTls(TlsFiles sources, InstantSource clock) throws ConfigurationException {
+    private ListenerTls(TlsFiles sources, Time time) throws ConfigurationException {
         this.sources = sources;
-        this.clock = clock;
-        this.ticketKeysChanged = clock.instant();
-        this.files = new ReloadedFiles<>(this::load, clock);
+        this.time = time;
+        this.ticketKeysChanged = time.instant();
+        this.files = new ReloadedFiles<>(this::load, time);
     }
 
     private LoadedContexts load(FileReader reader) throws ConfigurationException {
-        TlsMaterial material = TlsMaterial.parse(sources, reader, clock.instant());
+        TlsMaterial material = TlsMaterial.parse(sources, reader, time.instant());
         // Builds a context even if none is used yet, to detect material that TLS rejects before anything listens.
         // With the JDK, because the folder for native libraries isn't known yet.
-        SslContextFactory.server(sources, material, List.of(), SslProvider.JDK);
+        SslContextFactory.server(sources, material, List.of(), SslProvider.JDK, time);
         Map<ContextKey, SslContext> fresh = new LinkedHashMap<>();
         for (ContextKey kind : contexts.keySet()) {
             fresh.put(kind, build(kind, material));
@@ -73,8 +73,8 @@ public final class ListenerTls {
      *
      * @throws ConfigurationException if they can't be used
      */
-    public static ListenerTls open(TlsFiles sources, InstantSource clock) throws ConfigurationException {
-        ListenerTls opened = new ListenerTls(sources, clock);
+    public static ListenerTls open(TlsFiles sources, Time time) throws ConfigurationException {
+        ListenerTls opened = new ListenerTls(sources, time);
         if (BoundedTextFile.isWorldReadable(sources.key().path())) {
             LOG.warn(
                     "event=key-for-everyone file={} why=\"every user of this machine may read the private key: chmod"
@@ -104,13 +104,13 @@ public final class ListenerTls {
 
     /** The certificate in use, and whether the last change of the files was accepted. Never blocks. */
     public CertificateStatus status() {
-        return CertificateStatus.of(sources.listener(), files.value().material(), files.status(), clock.instant());
+        return CertificateStatus.of(sources.listener(), files.value().material(), files.status(), time.instant());
     }
 
     /** Why nodes with the same authorities reject this listener's certificate; empty if they accept it, or for the API. */
     public Optional<String> findDistrust() {
         return sources.role()
-                .flatMap(role -> files.value().material().findDistrust(clock.instant()))
+                .flatMap(role -> files.value().material().findDistrust(time.instant()))
                 .map(why -> sources.certificate() + ": is not issued by an authority in "
                         + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
     }
@@ -146,7 +146,7 @@ public final class ListenerTls {
             case UNCHANGED -> {}
         }
         warnBeforeExpiry();
-        Instant now = clock.instant();
+        Instant now = time.instant();
         if (Duration.between(ticketKeysChanged, now).abs().toSeconds() >= SslContextFactory.SESSION_SECONDS) {
             ticketKeysChanged = now;
             contexts.values().forEach(TlsProviders::forgetSessions);
@@ -173,7 +173,7 @@ public final class ListenerTls {
 
     /** Logs each certificate that needs attention, once a day. */
     private void warnBeforeExpiry() {
-        Instant now = clock.instant();
+        Instant now = time.instant();
         for (CertificateEnd end : status().ends()) {
             if (now.isAfter(end.warnFrom())
                     && now.isAfter(
@@ -217,8 +217,8 @@ public final class ListenerTls {
                             .orElse("BoringSSL"));
         }
         return kind.server()
-                ? SslContextFactory.server(sources, from, kind.protocols(), provider)
-                : SslContextFactory.client(sources, from);
+                ? SslContextFactory.server(sources, from, kind.protocols(), provider, time)
+                : SslContextFactory.client(sources, from, time);
     }
 
     /**

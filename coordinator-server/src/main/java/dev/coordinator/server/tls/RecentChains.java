@@ -6,13 +6,13 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import dev.coordinator.time.Time;
 import java.net.Socket;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -29,18 +29,23 @@ final class RecentChains extends X509ExtendedTrustManager {
     private static final int MAX_CHAINS = 1_024;
 
     private final X509ExtendedTrustManager checker;
-    private final InstantSource clock;
+    private final Time time;
 
     /** The earliest expiry in each chain. */
     private final Cache<HashCode, Instant> accepted;
 
-    RecentChains(X509ExtendedTrustManager checker, InstantSource clock, Ticker ticker) {
+    RecentChains(X509ExtendedTrustManager checker, Time time) {
         this.checker = checker;
-        this.clock = clock;
+        this.time = time;
         this.accepted = CacheBuilder.newBuilder()
                 .maximumSize(MAX_CHAINS)
                 .expireAfterWrite(REMEMBERED)
-                .ticker(ticker)
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return time.nanoTime();
+                    }
+                })
                 .build();
     }
 
@@ -49,7 +54,7 @@ final class RecentChains extends X509ExtendedTrustManager {
             throws CertificateException {
         HashCode digest = digest(chain);
         Instant end = accepted.getIfPresent(digest);
-        if (end == null || !clock.instant().isBefore(end)) {
+        if (end == null || !time.instant().isBefore(end)) {
             checker.checkClientTrusted(chain, authType, engine);
             accepted.put(
                     digest,

@@ -1,7 +1,7 @@
 package dev.coordinator.server.tls;
 
-import com.google.common.base.Ticker;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.time.Time;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -12,7 +12,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.Security;
 import java.security.cert.X509Certificate;
-import java.time.InstantSource;
 import java.util.List;
 
 /** Factory of SSL contexts from TLS material: TLS 1.3 only. */
@@ -29,7 +28,8 @@ final class SslContextFactory {
 
     private SslContextFactory() {}
 
-    static SslContext server(TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider)
+    static SslContext server(
+            TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider, Time time)
             throws ConfigurationException {
         SslContextBuilder builder = SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial))
                 .clientAuth(
@@ -45,27 +45,25 @@ final class SslContextFactory {
                     ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                     protocols));
         }
-        return build(sources, builder.sslProvider(provider), tlsMaterial);
+        return build(sources, builder.sslProvider(provider), tlsMaterial, time);
     }
 
-    static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial) throws ConfigurationException {
+    static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial, Time time) throws ConfigurationException {
         return build(
                 sources,
                 SslContextBuilder.forClient()
                         .sslProvider(SslProvider.JDK)
                         .keyManager(tlsMaterial.key(), chain(tlsMaterial))
                         .endpointIdentificationAlgorithm("HTTPS"),
-                tlsMaterial);
+                tlsMaterial,
+                time);
     }
 
-    private static SslContext build(TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial)
+    private static SslContext build(TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial, Time time)
             throws ConfigurationException {
         try {
             if (!tlsMaterial.authorities().isEmpty()) {
-                builder.trustManager(new RecentChains(
-                        TlsMaterial.trustManager(tlsMaterial.authorities()),
-                        InstantSource.system(),
-                        Ticker.systemTicker()));
+                builder.trustManager(new RecentChains(TlsMaterial.trustManager(tlsMaterial.authorities()), time));
             }
             return builder.protocols(PROTOCOL)
                     .keyStoreType(KEY_STORE)

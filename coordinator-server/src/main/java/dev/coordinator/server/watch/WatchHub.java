@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class WatchHub implements AutoCloseable {
 
+    /** Watchers that the hub's thread has not notified within this time are not notified. */
     private static final Duration CLOSING_TIME = Duration.ofSeconds(2);
 
     private final String clusterId;
@@ -39,9 +41,11 @@ public final class WatchHub implements AutoCloseable {
     private final AtomicInteger watches = new AtomicInteger();
     private final AtomicBoolean dispatchPending = new AtomicBoolean();
     private final ThreadPoolExecutor thread;
+    private final Time time;
     private volatile long dispatched;
 
-    public WatchHub(String clusterId, WatchLimits limits) {
+    public WatchHub(String clusterId, WatchLimits limits, Time time) {
+        this.time = time;
         this.clusterId = clusterId;
         this.limits = limits;
         this.buffer = new ChangeBuffer(limits.bufferedChanges());
@@ -125,15 +129,11 @@ public final class WatchHub implements AutoCloseable {
     /** Like {@link #endWatches}; later changes are ignored. */
     @Override
     public void close() {
-        close(CLOSING_TIME);
-    }
 
-    /** Watchers that the hub's thread has not notified within {@code patience} are not notified. */
-    void close(Duration patience) {
         endWatches();
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!time.await(CLOSING_TIME, thread::awaitTermination)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {

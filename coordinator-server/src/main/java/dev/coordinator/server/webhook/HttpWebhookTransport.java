@@ -15,10 +15,10 @@ import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
+import dev.coordinator.time.Time;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -55,7 +54,7 @@ final class HttpWebhookTransport implements WebhookTransport {
     private final WebhookSettings settings;
     private final Executor executor;
     private final ScheduledExecutorService timer;
-    private final LongSupplier wallMillis;
+    private final Time time;
     private final String userAgent;
     private final ReloadedFiles<SigningClient> files;
 
@@ -66,18 +65,14 @@ final class HttpWebhookTransport implements WebhookTransport {
      * @throws ConfigurationException if one of its files cannot be used
      */
     HttpWebhookTransport(
-            WebhookSettings settings,
-            Executor executor,
-            ScheduledExecutorService timer,
-            LongSupplier wallMillis,
-            String version)
+            WebhookSettings settings, Executor executor, ScheduledExecutorService timer, String version, Time time)
             throws ConfigurationException {
         this.settings = settings;
         this.executor = executor;
         this.timer = timer;
-        this.wallMillis = wallMillis;
+        this.time = time;
         this.userAgent = "coordinator/" + version;
-        this.files = new ReloadedFiles<>(this::load, InstantSource.system());
+        this.files = new ReloadedFiles<>(this::load, time);
         logFiles();
     }
 
@@ -133,7 +128,7 @@ final class HttpWebhookTransport implements WebhookTransport {
         return new SigningClient(
                 new WebhookSigner(secrets),
                 headers,
-                new OutboundClient(settings.url(), trust, settings.timeout(), executor, timer));
+                new OutboundClient(settings.url(), trust, settings.timeout(), executor, timer, time));
     }
 
     private <T> Optional<T> parse(Optional<Path> file, FileReader reader, Function<String, T> parser)
@@ -163,7 +158,7 @@ final class HttpWebhookTransport implements WebhookTransport {
     @Override
     public void send(WebhookMessage message, Consumer<DeliveryResult> callback) {
         SigningClient now = files.value();
-        long seconds = TimeUnit.MILLISECONDS.toSeconds(wallMillis.getAsLong());
+        long seconds = TimeUnit.MILLISECONDS.toSeconds(time.millis());
         Map<String, String> headers = new LinkedHashMap<>(now.headers());
         headers.put("webhook-id", message.id());
         headers.put("webhook-timestamp", Long.toString(seconds));

@@ -7,8 +7,8 @@ import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
+import dev.coordinator.time.Time;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Client for one receiver: creates messages, sends them, and records metrics.
@@ -21,7 +21,7 @@ public record WebhookClient(
         PayloadWriter bodies,
         WebhookTransport webhookTransport,
         DeliveryMetrics metrics,
-        LongSupplier monotonicNanos) {
+        Time time) {
 
     WebhookMessage event(Event event) {
         String id = clusterId + "-" + webhook + "-" + event.id();
@@ -34,9 +34,9 @@ public record WebhookClient(
     }
 
     void send(WebhookMessage message, Consumer<DeliveryResult> callback) {
-        long began = monotonicNanos.getAsLong();
+        long began = time.nanoTime();
         webhookTransport.send(message, result -> {
-            metrics.attemptEnded(webhook, result.verdict(), monotonicNanos.getAsLong() - began);
+            metrics.attemptEnded(webhook, result.verdict(), time.nanoTime() - began);
             callback.accept(result);
         });
     }

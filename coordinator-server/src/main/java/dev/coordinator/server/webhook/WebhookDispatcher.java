@@ -16,13 +16,13 @@ import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.DeadLetter;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
+import dev.coordinator.time.Time;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ final class WebhookDispatcher {
     private final WebhookClient client;
     private final Executor thread;
     private final WakeupTimer wakeupTimer;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private final DeliveryMetrics metrics;
     private final Backoff backoff;
     private final CircuitBreaker breaker;
@@ -81,8 +81,8 @@ final class WebhookDispatcher {
             WebhookClient client,
             Executor thread,
             WakeupTimer wakeupTimer,
-            LongSupplier monotonicNanos,
-            Backoff backoff) {
+            Backoff backoff,
+            Time time) {
         this.settings = settings;
         this.name = new WebhookName(settings.name());
         this.pools =
@@ -92,11 +92,11 @@ final class WebhookDispatcher {
         this.client = client;
         this.thread = thread;
         this.wakeupTimer = wakeupTimer;
-        this.monotonicNanos = monotonicNanos;
+        this.time = time;
         this.metrics = client.metrics();
         this.backoff = backoff;
         this.breaker = new CircuitBreaker(name, settings.host(), backoff);
-        this.origin = monotonicNanos.getAsLong();
+        this.origin = time.nanoTime();
         this.status = new WebhookStatus(name, 0, 0, false, Optional.empty());
     }
 
@@ -138,7 +138,7 @@ final class WebhookDispatcher {
     /** Status of the deliveries. May be called on any thread. */
     WebhookStatus status() {
         WebhookStatus last = status;
-        long waited = last.queued() == 0 ? 0 : Math.max(1, monotonicNanos.getAsLong() - oldest);
+        long waited = last.queued() == 0 ? 0 : Math.max(1, time.nanoTime() - oldest);
         return new WebhookStatus(name, last.queued(), waited, last.failing(), last.failure());
     }
 
@@ -155,7 +155,7 @@ final class WebhookDispatcher {
     }
 
     private long now() {
-        return monotonicNanos.getAsLong() - origin;
+        return time.nanoTime() - origin;
     }
 
     private void readOutbox() {
@@ -276,8 +276,7 @@ final class WebhookDispatcher {
             case GONE -> receiverGone();
             case FAILED -> {
                 breaker.recordFailure(sentAt, now(), result);
-                long tooOld =
-                        monotonicNanos.getAsLong() - settings.giveUpAfter().toNanos();
+                long tooOld = time.nanoTime() - settings.giveUpAfter().toNanos();
                 if (poolQueue.head().nanos() - tooOld < 0) {
                     deadLetter(poolQueue, DeadLetter.TOO_OLD, result.why());
                 } else {

@@ -10,15 +10,15 @@ import dev.coordinator.server.webhook.CircuitBreaker.Backoff;
 import dev.coordinator.server.webhook.WebhookDispatcher.WakeupTimer;
 import dev.coordinator.server.webhook.Webhooks.WebhookContext;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ final class WebhookWorker implements AutoCloseable {
 
     private final WebhookName name;
     private final Outbox outbox;
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread;
     private final ThreadPoolExecutor sending;
     private final HttpWebhookTransport sender;
     private final WebhookDispatcher dispatcher;
@@ -45,15 +45,11 @@ final class WebhookWorker implements AutoCloseable {
     WebhookWorker(WebhookSettings settings, Outbox outbox, WebhookContext context) throws ConfigurationException {
         this.name = new WebhookName(settings.name());
         this.outbox = outbox;
-        LongSupplier nanos = context.monotonicNanos();
-        thread = new ScheduledThreadPoolExecutor(
-                1,
-                new ThreadFactoryBuilder()
-                        .setDaemon(true)
-                        .setNameFormat("webhook-" + name)
-                        .build());
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        Time time = context.time();
+        thread = time.newScheduler(new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("webhook-" + name)
+                .build());
         sending = new ThreadPoolExecutor(
                 settings.maxInFlight(),
                 settings.maxInFlight(),
@@ -66,21 +62,21 @@ final class WebhookWorker implements AutoCloseable {
                         .build());
         sending.allowCoreThreadTimeOut(true);
         try {
-            sender = new HttpWebhookTransport(settings, sending, thread, context.wallMillis(), context.version());
+            sender = new HttpWebhookTransport(settings, sending, thread, context.version(), time);
         } catch (ConfigurationException unusable) {
             stopThreads();
             throw unusable;
         }
         WebhookClient client =
-                new WebhookClient(context.clusterId(), name, context.bodies(), sender, context.metrics(), nanos);
+                new WebhookClient(context.clusterId(), name, context.bodies(), sender, context.metrics(), time);
         dispatcher = new WebhookDispatcher(
                 settings,
                 outbox,
                 client,
                 this::run,
                 new ExecutorWakeupTimer(thread, this::guarded),
-                nanos,
-                new Backoff(context.random()));
+                new Backoff(context.random()),
+                time);
     }
 
     WebhookName name() {
@@ -143,7 +139,11 @@ final class WebhookWorker implements AutoCloseable {
 
     /** Tasks that arrive after the node has stopped are discarded. */
     private void run(Runnable task) {
-        thread.execute(guarded(task));
+        try {
+            thread.execute(guarded(task));
+        } catch (RejectedExecutionException closed) {
+            // The next leader sends what is left.
+        }
     }
 
     /** A defect ends the deliveries to one receiver by this leader; the next leader continues. */
@@ -174,8 +174,10 @@ final class WebhookWorker implements AutoCloseable {
             if (set != null) {
                 set.cancel(false);
             }
-            if (!thread.isShutdown()) {
+            try {
                 set = thread.schedule(guarded.apply(task), nanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException closed) {
+                set = null;
             }
         }
     }

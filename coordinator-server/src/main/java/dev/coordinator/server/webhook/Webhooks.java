@@ -8,6 +8,7 @@ import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.outbox.Outbox.Event;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
+import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ public final class Webhooks implements AutoCloseable {
     private final Outbox outbox;
     private final BooleanSupplier leading;
     private final Consumer<DeliveryProgressUpdate> reporting;
-    private final LongSupplier monotonicNanos;
+    private final Time time;
     private boolean wasLeader;
     private long leaderSince;
     private long reported;
@@ -54,12 +54,12 @@ public final class Webhooks implements AutoCloseable {
             Outbox outbox,
             BooleanSupplier leading,
             Consumer<DeliveryProgressUpdate> reporting,
-            LongSupplier monotonicNanos) {
+            Time time) {
         this.workers = List.copyOf(webhookWorkers);
         this.outbox = outbox;
         this.leading = leading;
         this.reporting = reporting;
-        this.monotonicNanos = monotonicNanos;
+        this.time = time;
     }
 
     /**
@@ -85,7 +85,7 @@ public final class Webhooks implements AutoCloseable {
             webhookWorkers.forEach(WebhookWorker::close);
             throw unfit;
         }
-        Webhooks webhooks = new Webhooks(webhookWorkers, outbox, leading, reporting, context.monotonicNanos());
+        Webhooks webhooks = new Webhooks(webhookWorkers, outbox, leading, reporting, context.time());
         outbox.setListener(webhooks::wakeAll);
         return webhooks;
     }
@@ -96,7 +96,7 @@ public final class Webhooks implements AutoCloseable {
      */
     public void tick() {
         boolean leads = leading.getAsBoolean();
-        long now = monotonicNanos.getAsLong();
+        long now = time.nanoTime();
         if (leads && !wasLeader) {
             leaderSince = now;
             reported = now - TimeUnit.SECONDS.toNanos(REPORT_INTERVAL_SECONDS);
@@ -153,7 +153,6 @@ public final class Webhooks implements AutoCloseable {
      * Dependencies that all webhooks of a node share.
      *
      * @param version of this product, sent to receivers
-     * @param wallMillis the wall clock, for the timestamps of signatures
      * @param random must be safe for use by any thread
      */
     public record WebhookContext(
@@ -161,9 +160,8 @@ public final class Webhooks implements AutoCloseable {
             String version,
             PayloadWriter bodies,
             DeliveryMetrics metrics,
-            LongSupplier monotonicNanos,
-            LongSupplier wallMillis,
-            RandomGenerator random) {}
+            RandomGenerator random,
+            Time time) {}
 
     /** Writes the bodies of messages. Equal arguments give equal text. Called on any thread; must not block. */
     public interface PayloadWriter {

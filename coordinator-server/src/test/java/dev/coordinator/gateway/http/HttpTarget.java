@@ -7,6 +7,7 @@ import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.server.fuzz.FuzzTarget;
+import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -66,10 +67,12 @@ public final class HttpTarget implements FuzzTarget {
         EmbeddedChannel connection = new EmbeddedChannel();
         HttpGateway.assemble(
                 connection,
-                new RequestDispatcher(router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE),
+                new RequestDispatcher(
+                        router, new CsrfProtection(Set.of()), 10, LimitMeter.NONE, TlsFrontend.NONE, new ManualTime()),
                 MAX_BODY_BYTES,
                 Timeouts.DEFAULT,
-                new MemoryQuota(Long.MAX_VALUE).forConnection(""));
+                new MemoryQuota(Long.MAX_VALUE).forConnection(""),
+                new ManualTime());
         connection.pipeline().fireChannelActive();
         for (ByteBuf piece : pieces) {
             if (connection.isOpen()) {

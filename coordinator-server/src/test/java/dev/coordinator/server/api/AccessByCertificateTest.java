@@ -10,6 +10,7 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Role;
 import io.grpc.Grpc;
@@ -23,7 +24,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Optional;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +54,7 @@ final class AccessByCertificateTest {
                         Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         ClientAuth.OPTIONAL,
                         Optional.empty()),
-                InstantSource.system());
+                new ManualTime());
         guarded = new AccessControlledNode(
                 folder,
                 Optional.of(tls),

@@ -7,6 +7,7 @@ import dev.coordinator.server.auth.AccessControl.AccessMeter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.testing.ManualTime;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,7 +50,7 @@ final class AccessControlledNode implements AutoCloseable {
     AccessControlledNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
         file = folder.resolve("access.yaml");
         Files.write(file, List.of(rules));
-        access = AccessControl.open(file, InstantSource.system(), System::nanoTime, new Silence());
+        access = AccessControl.open(file, new Silence(), new ManualTime());
         ApiSecurity apiSecurity =
                 new ApiSecurity(Optional.of(access), audited::add, reached::add, () -> {}, outcome -> {});
         node = tls.isPresent() ? TestNode.withTls(tls.get(), apiSecurity) : TestNode.signing(folder, apiSecurity);

@@ -4,6 +4,7 @@ import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.server.api.TestNode.info;
 import static dev.coordinator.server.api.TestNode.retryMillis;
 import static dev.coordinator.server.api.TestNode.statusOf;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,7 @@ import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Node;
@@ -37,7 +39,6 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,10 +94,22 @@ final class ApiServerTest {
         assertThat(health("coordinator.v1.PoolService")).isEqualTo(ServingStatus.NOT_SERVING);
 
         node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
-        await().until(() -> health("") == ServingStatus.SERVING);
+        node.server.updateHealth();
+        assertThat(health("")).isEqualTo(ServingStatus.SERVING);
 
         node.log.become(LogStatus.RaftRole.FAILED, Optional.of(new NodeId("n2")));
-        await().until(() -> health("coordinator.v1.ClusterService") == ServingStatus.NOT_SERVING);
+        node.server.updateHealth();
+        assertThat(health("coordinator.v1.ClusterService")).isEqualTo(ServingStatus.NOT_SERVING);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void healthIsUpdatedPeriodically() {
+        node.log.become(LogStatus.RaftRole.CANDIDATE, Optional.empty());
+        await().until(() -> health("") == ServingStatus.NOT_SERVING);
+
+        node.log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
+        await().until(() -> health("") == ServingStatus.SERVING);
     }
 
     @Test
@@ -121,7 +134,7 @@ final class ApiServerTest {
         up.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
 
         assertThat(answer)
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(PATIENCE)
                 .satisfies(response -> assertThat(
                                 response.getListServicesResponse().getServiceList())
                         .extracting(ServiceResponse::getName)
@@ -143,8 +156,9 @@ final class ApiServerTest {
                         TestNode.UNRESTRICTED,
                         new StateAccess(node.log, node.log, node.log::status, node.signing.signing()),
                         node.nodes.nodes(node.log),
-                        ChangePublisher.open(taken),
-                        List.of()))
+                        ChangePublisher.open(taken, node.time),
+                        List.of(),
+                        node.time))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("the API can't listen on 127.0.0.1:" + node.server.port() + ": ")
                 .hasMessageContaining("in use");
@@ -180,7 +194,7 @@ final class ApiServerTest {
         PoolServiceGrpc.newStub(node.channel()).watch(WatchRequest.getDefaultInstance(), watch);
         watch.next();
 
-        node.server.close(Duration.ofSeconds(5));
+        node.server.close(PATIENCE);
 
         for (Status end : new Status[] {session.error(), watch.error()}) {
             assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE_VALUE);
@@ -195,14 +209,14 @@ final class ApiServerTest {
         CompletableFuture<Long> epoch = CompletableFuture.supplyAsync(() ->
                 node.leases().checkIn(checkIn("orders", "a", 11, 1).build()).getEpoch());
         await().until(() -> node.log.heldBack() == 1);
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> node.server.close(Duration.ofSeconds(20)));
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> node.server.close(PATIENCE));
         await().until(this::refusesConnections);
         assertThat(epoch).isNotDone();
 
         node.log.letGo();
 
-        assertThat(epoch).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1L);
-        assertThat(closing).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(epoch).succeedsWithin(PATIENCE).isEqualTo(1L);
+        assertThat(closing).succeedsWithin(PATIENCE);
     }
 
     private boolean refusesConnections() {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -18,6 +19,7 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.ListenerCertificate;
@@ -66,7 +68,7 @@ final class ApiTlsTest {
 
     private final TestAuthority authority = new TestAuthority("An authority");
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private Instant now = Instant.now();
+    private final ManualTime time = new ManualTime();
 
     @BeforeEach
     void filesAreThere() {
@@ -99,7 +101,7 @@ final class ApiTlsTest {
         HttpClient foreign =
                 HttpClient.newBuilder().sslContext(trustingByJdk("other.crt")).build();
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + "/livez"))
-                .timeout(Duration.ofSeconds(30))
+                .timeout(PATIENCE)
                 .build();
 
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -111,7 +113,7 @@ final class ApiTlsTest {
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> client.send(
                         HttpRequest.newBuilder(URI.create("http://localhost:" + port + "/livez"))
-                                .timeout(Duration.ofSeconds(30))
+                                .timeout(PATIENCE)
                                 .build(),
                         HttpResponse.BodyHandlers.ofString()));
     }
@@ -151,7 +153,9 @@ final class ApiTlsTest {
 
     @Test
     void clientRejectsAnExpiredNodeCertificate() throws Exception {
-        now = now.minus(Duration.ofHours(2));
+        // The node's clock is within the validity, and the client uses the machine's clock.
+        Instant now = TestAuthority.VALID_FROM.plusSeconds(60);
+        time.setWallClock(now);
         authority.node("n1").valid(now.minusSeconds(60), now.plusSeconds(60)).writeTo(folder, "n1");
 
         assertThat(connectionError(node(ClientAuth.NONE), "localhost", trusting("ca.crt"))
@@ -279,11 +283,11 @@ final class ApiTlsTest {
         assertThat(shown.getListener()).isEqualTo("api");
         assertThat(shown.getSubject()).isEqualTo("CN=n1");
         assertThat(shown.getSubjectAltNamesList()).contains("DNS:localhost", "IP:127.0.0.1");
-        assertThat(shown.getNotBeforeMs()).isLessThan(now.toEpochMilli());
-        assertThat(shown.getNotAfterMs()).isGreaterThan(now.toEpochMilli());
-        assertThat(shown.getAuthoritiesNotAfterMs()).isGreaterThan(now.toEpochMilli());
-        assertThat(shown.getLoadedMs()).isEqualTo(now.toEpochMilli());
-        assertThat(shown.getReloadFailedMs()).isEqualTo(now.toEpochMilli());
+        assertThat(shown.getNotBeforeMs()).isLessThan(time.millis());
+        assertThat(shown.getNotAfterMs()).isGreaterThan(time.millis());
+        assertThat(shown.getAuthoritiesNotAfterMs()).isGreaterThan(time.millis());
+        assertThat(shown.getLoadedMs()).isEqualTo(time.millis());
+        assertThat(shown.getReloadFailedMs()).isEqualTo(time.millis());
         assertThat(shown.getReloadFailure()).contains("n1.crt: has no host or address");
     }
 
@@ -302,7 +306,7 @@ final class ApiTlsTest {
                     .setId(seq)
                     .setCheckIn(TestNode.checkIn("p", "i", 1, seq))
                     .build());
-            SessionResponse response = responses.poll(10, TimeUnit.SECONDS);
+            SessionResponse response = responses.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             assertThat(response).isNotNull();
             assertThat(response.hasCheckIn()).as(response.toString()).isTrue();
         }
@@ -340,7 +344,7 @@ final class ApiTlsTest {
                                 : Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         clients,
                         Optional.empty()),
-                () -> now);
+                time);
     }
 
     private ChannelCredentials trusting(String file) {
@@ -363,7 +367,7 @@ final class ApiTlsTest {
 
     private StatusResponse status(TestNode node, String host, ChannelCredentials credentials) {
         return ClusterServiceGrpc.newBlockingStub(channel(node, host, credentials))
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .status(StatusRequest.getDefaultInstance());
     }
 

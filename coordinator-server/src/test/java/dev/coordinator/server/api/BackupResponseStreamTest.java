@@ -4,23 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.server.api.BackupEndpoint.BackupResponseStream;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.SaveBackupResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Flow control of a backup stream: the writer waits for the caller, and stops when the caller stalls or cancels. */
 final class BackupResponseStreamTest {
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final ManualTime time = new ManualTime();
     private final Caller caller = new Caller();
 
     @Test
     void callerThatReadsNothingIsEndedAndTheWriterStops() {
-        BackupResponseStream stream = new BackupResponseStream(caller, 1);
+        BackupResponseStream stream = new BackupResponseStream(caller, TIMEOUT.toNanos(), time);
         stream.start();
+        var unused = CompletableFuture.runAsync(() -> {
+            time.awaitTimer(TIMEOUT);
+            time.advance(TIMEOUT);
+        });
 
         assertThatThrownBy(() -> stream.accept(BackupRecord.getDefaultInstance(), 0))
                 .isInstanceOf(IOException.class);
@@ -31,9 +41,10 @@ final class BackupResponseStreamTest {
 
     @Test
     void writerContinuesWhenTheCallerReadsMore() throws Exception {
-        BackupResponseStream stream = new BackupResponseStream(caller, Long.MAX_VALUE / 2);
+        BackupResponseStream stream = new BackupResponseStream(caller, TIMEOUT.toNanos(), time);
         stream.start();
         Thread reader = new Thread(() -> {
+            time.awaitTimer(TIMEOUT);
             caller.ready = true;
             caller.onReady.run();
         });
@@ -48,7 +59,7 @@ final class BackupResponseStreamTest {
 
     @Test
     void cancelledCallStopsTheWriter() {
-        BackupResponseStream stream = new BackupResponseStream(caller, Long.MAX_VALUE / 2);
+        BackupResponseStream stream = new BackupResponseStream(caller, TIMEOUT.toNanos(), time);
         stream.start();
         caller.onCancel.run();
 

@@ -22,7 +22,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Test;
 /** Backups over gRPC: consistent as of one log entry, with bounded memory for slow readers. */
 final class BackupTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MANY_POOLS = 3_000;
 
     private TestNode node;
@@ -125,8 +123,7 @@ final class BackupTest {
         assertThat(third.getMessage()).isEqualTo("backups: at most 2 backups at one node at a time");
 
         first.cancel("enough", null);
-        await().atMost(TIMEOUT)
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> !save(SaveBackupRequest.getDefaultInstance()).isEmpty());
     }
 
@@ -144,7 +141,7 @@ final class BackupTest {
                 new Metadata());
         call.sendMessage(SaveBackupRequest.getDefaultInstance());
         call.halfClose();
-        await().atMost(TIMEOUT).until(() -> answered.getCount() == 0);
+        await().until(() -> answered.getCount() == 0);
         return call;
     }
 

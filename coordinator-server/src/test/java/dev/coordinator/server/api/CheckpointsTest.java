@@ -3,6 +3,7 @@ package dev.coordinator.server.api;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.server.api.TestNode.info;
 import static dev.coordinator.server.api.TestNode.statusOf;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,7 +37,6 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -233,7 +233,7 @@ final class CheckpointsTest {
             http.post("/v1/pools/orders/instances/a:checkIn");
 
             HttpResponse<String> written = http.send(http.to("/v1/pools/orders/instances/a:checkIn?wait=60s")
-                    .timeout(Duration.ofSeconds(20))
+                    .timeout(PATIENCE)
                     .header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString(
                             "{\"checkpointWrite\": {\"epoch\": 1, \"values\": {\"job/x\": \"ü\"}}}")));

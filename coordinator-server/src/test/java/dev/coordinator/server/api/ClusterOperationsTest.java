@@ -211,7 +211,7 @@ final class ClusterOperationsTest {
     void statusHasDiskSpaceAndClock() {
         assertThat(status().getDiskFreeBytes()).isEqualTo(3);
         assertThat(status().getDiskTotalBytes()).isEqualTo(4);
-        assertThat(status().getWallTimeMs()).isPositive();
+        assertThat(status().getWallTimeMs()).isEqualTo(node.time.millis());
     }
 
     @Test

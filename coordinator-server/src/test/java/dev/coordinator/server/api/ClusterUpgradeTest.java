@@ -18,6 +18,7 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
@@ -69,7 +70,7 @@ final class ClusterUpgradeTest {
                 new CommandDispatcher(
                         new CommandScreen(state, DefaultLease.NONE, outcome -> {}),
                         replicationErrors,
-                        new RequestRateLimiter(0, System::nanoTime, limitKind -> {}),
+                        new RequestRateLimiter(0, limitKind -> {}, new ManualTime()),
                         limitKind -> {}),
                 replicationErrors,
                 new CallExecutors(loops, loops));

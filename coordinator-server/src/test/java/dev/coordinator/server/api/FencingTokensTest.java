@@ -24,6 +24,7 @@ import dev.coordinator.client.resource.FencingVerifier;
 import dev.coordinator.client.resource.TokenRefusedException;
 import dev.coordinator.client.resource.VerificationKeys;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -34,12 +35,9 @@ import dev.coordinator.v1.RotateSigningKeysRequest;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +68,7 @@ final class FencingTokensTest {
 
     @Test
     void independentJwtLibraryVerifiesAToken() throws Exception {
-        long before = System.currentTimeMillis() / 1_000;
+
         CheckInResponse response = leases("a").checkIn(requestingToken("a", 1, "ledger"));
 
         SignedJWT token = SignedJWT.parse(response.getSignedFencingToken());
@@ -87,7 +85,7 @@ final class FencingTokensTest {
         assertThat(claims.getStringClaim("pool")).isEqualTo("orders");
         assertThat(claims.getStringClaim("instance")).isEqualTo("a");
         assertThat(claims.getLongClaim("epoch")).isEqualTo(response.getEpoch());
-        assertThat(claims.getIssueTime().toInstant().getEpochSecond()).isBetween(before, before + 60);
+        assertThat(claims.getIssueTime().toInstant()).isEqualTo(ManualTime.START);
         assertThat(Duration.between(
                                 claims.getIssueTime().toInstant(),
                                 claims.getExpirationTime().toInstant())
@@ -230,10 +228,11 @@ final class FencingTokensTest {
                 keys.getKeyByKeyId(token.getHeader().getKeyID()).toECKey()));
     }
 
-    private FencingVerifier verifier(String audience) {
-        URI keys = http.to("/.well-known/jwks.json").build().uri();
-        return FencingVerifier.of(
-                "cluster-a", audience, VerificationKeys.at(HttpClient.newHttpClient(), List.of(keys)));
+    /** The verifier reads the machine's clock, so it must allow any difference from that of the node. */
+    private FencingVerifier verifier(String audience) throws IOException, InterruptedException {
+        String keys = http.get("/.well-known/jwks.json").body();
+        return FencingVerifier.of("cluster-a", audience, VerificationKeys.from(() -> keys))
+                .allowing(Duration.ofDays(36_500));
     }
 
     private LeaseServiceGrpc.LeaseServiceBlockingStub leases(String token) {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -106,7 +107,7 @@ final class GrpcLimitsTest {
         first.forEach(PendingListCall::serve);
         take(WAITING).forEach(PendingListCall::serve);
         for (ListenableFuture<ListPoolsResponse> response : responses) {
-            assertThat(response.get(10, TimeUnit.SECONDS)).isNotNull();
+            assertThat(response.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         }
     }
 
@@ -135,7 +136,7 @@ final class GrpcLimitsTest {
         List<ListenableFuture<ListPoolsResponse>> responses =
                 listPools(GrpcLimits.MAX_EXPENSIVE_CALLS + GrpcLimits.MAX_WAITING + 1);
 
-        assertThatThrownBy(() -> responses.get(responses.size() - 1).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> responses.get(responses.size() - 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .hasMessageContaining("RESOURCE_EXHAUSTED: calls: at most 1000 calls of one connection may wait");
         assertThat(responses.subList(0, responses.size() - 1)).noneMatch(ListenableFuture::isDone);
         assertThat(reached).containsExactly(LimitKind.LONG_ANSWERS);
@@ -173,7 +174,7 @@ final class GrpcLimitsTest {
     private GetPoolResponse getPool() throws Exception {
         return PoolServiceGrpc.newFutureStub(channel)
                 .getPool(GetPoolRequest.getDefaultInstance())
-                .get(10, TimeUnit.SECONDS);
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private final class Pools extends PoolServiceGrpc.PoolServiceImplBase {

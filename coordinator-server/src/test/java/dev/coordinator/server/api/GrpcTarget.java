@@ -1,6 +1,7 @@
 package dev.coordinator.server.api;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 
 import dev.coordinator.server.fuzz.FuzzTarget;
 import dev.coordinator.v1.GetPoolRequest;
@@ -80,7 +81,7 @@ public final class GrpcTarget implements FuzzTarget {
         call.request(2);
         call.sendMessage(message);
         call.halfClose();
-        Status found = outcome.get(30, TimeUnit.SECONDS);
+        Status found = outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         if (!isOne) {
             call.cancel("the test has enough responses", null);
             renewChannel();

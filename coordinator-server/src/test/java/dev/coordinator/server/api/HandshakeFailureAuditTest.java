@@ -11,11 +11,11 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +49,7 @@ final class HandshakeFailureAuditTest {
                         Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         Optional.empty()),
-                InstantSource.system());
+                new ManualTime());
         node = TestNode.withTls(
                 tls,
                 new ApiSecurity(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.server.auth.TestTokenIssuer;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.SessionRequest;
@@ -15,7 +16,6 @@ import dev.coordinator.v1.SessionResponse;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,20 +58,19 @@ final class HostileCallersTest {
     @Test
     void expiredJwtIsRejected() throws Exception {
         assertUnauthenticated(
-                issuer.signed(TestTokenIssuer.about("a", Instant.now().minusSeconds(3_600))), "CREDENTIAL_EXPIRED");
+                issuer.signed(TestTokenIssuer.about("a", ManualTime.START.minusSeconds(3_600))), "CREDENTIAL_EXPIRED");
     }
 
     @Test
     void jwtWithTheAlgorithmNoneIsRejected() throws Exception {
         assertUnauthenticated(
-                TestTokenIssuer.unsigned(
-                        TestTokenIssuer.about("a", Instant.now().plusSeconds(60))),
+                TestTokenIssuer.unsigned(TestTokenIssuer.about("a", ManualTime.START.plusSeconds(60))),
                 "BAD_CREDENTIAL");
     }
 
     @Test
     void tokenOfAnotherInstanceIsRejected() throws Exception {
-        String ofB = issuer.signed(TestTokenIssuer.about("b", Instant.now().plusSeconds(60)));
+        String ofB = issuer.signed(TestTokenIssuer.about("b", ManualTime.START.plusSeconds(60)));
 
         Status denied = overGrpc(ofB);
 
@@ -111,7 +110,7 @@ final class HostileCallersTest {
     }
 
     private void assertNothingHasChanged() {
-        String ofA = issuer.signed(TestTokenIssuer.about("a", Instant.now().plusSeconds(60)));
+        String ofA = issuer.signed(TestTokenIssuer.about("a", ManualTime.START.plusSeconds(60)));
 
         assertThat(LeaseServiceGrpc.newBlockingStub(guarded.showing(ofA))
                         .checkIn(checkIn("orders", "a", 1, 1).build())

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api;
 
 import static dev.coordinator.server.api.AccessControlledNode.principal;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -90,7 +91,8 @@ final class HttpAccessTest {
                 .header("Authorization", "Bearer a")
                 .POST(HttpRequest.BodyPublishers.noBody()));
 
-        assertThat(late.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        assertThat(late.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).statusCode())
+                .isEqualTo(200);
         assertThat(get("b", "/v1/pools/orders").statusCode()).isEqualTo(403);
     }
 
@@ -161,7 +163,7 @@ final class HttpAccessTest {
 
         guarded.rules("grants: []");
 
-        assertThat(lines.get(20, TimeUnit.SECONDS))
+        assertThat(lines.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .contains("event: failure")
                 .anySatisfy(line -> assertThat(line).contains("BAD_CREDENTIAL"));
     }

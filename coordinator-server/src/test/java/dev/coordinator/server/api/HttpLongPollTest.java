@@ -2,16 +2,17 @@ package dev.coordinator.server.api;
 
 import static dev.coordinator.server.api.HttpNode.json;
 import static dev.coordinator.server.api.HttpNode.message;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,7 @@ final class HttpLongPollTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void withoutAChangeTheResponseComesWhenTheWaitEnds() throws Exception {
         JsonObject response = json(http.post(B + "?wait=200ms"));
 
@@ -70,6 +72,7 @@ final class HttpLongPollTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void shortestCheckInIntervalOfThePoolLimitsTheWait() throws Exception {
         http.send(http.to("/v1/pools/orders/settings")
                 .header("Content-Type", "application/json")
@@ -90,7 +93,7 @@ final class HttpLongPollTest {
 
         http.post(A, "{\"release\": true}");
 
-        JsonObject called = waiting.get(20, TimeUnit.SECONDS);
+        JsonObject called = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(text(called, "role")).isEqualTo("ROLE_STANDBY");
         assertThat(number(called, "leaseValidMs")).isZero();
         assertThat(number(called, "nextCheckInMs")).isBetween(50L, 500L);
@@ -119,7 +122,7 @@ final class HttpLongPollTest {
 
         http.post("/v1/pools/orders:switchOver", "{\"to\": \"b\"}");
 
-        JsonObject called = waiting.get(20, TimeUnit.SECONDS);
+        JsonObject called = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(text(called, "role")).isEqualTo("ROLE_PRIMARY");
         assertThat(number(called, "nextCheckInMs")).isEqualTo(50);
         assertThat(text(json(http.post(A + WAIT)), "role")).isEqualTo("ROLE_DRAINING");
@@ -132,7 +135,7 @@ final class HttpLongPollTest {
 
         http.post("/v1/pools/orders:failOver", "{\"to\": \"b\", \"unsafeNow\": true}");
 
-        JsonObject called = waiting.get(20, TimeUnit.SECONDS);
+        JsonObject called = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(text(called, "role")).isEqualTo("ROLE_STANDBY");
         assertThat(text(called, "reason")).isEqualTo("ROLE_REASON_EPOCH_ENDED");
         assertThat(number(called, "leaseValidMs")).isZero();
@@ -146,7 +149,8 @@ final class HttpLongPollTest {
         http.post(A, "{\"release\": true}");
         http.send(http.to("/v1/pools/orders").DELETE());
 
-        assertThat(text(waiting.get(20, TimeUnit.SECONDS), "role")).isEqualTo("ROLE_STANDBY");
+        assertThat(text(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS), "role"))
+                .isEqualTo("ROLE_STANDBY");
     }
 
     @Test
@@ -163,16 +167,18 @@ final class HttpLongPollTest {
 
         assertThat(meanwhile.statusCode()).isEqualTo(503);
         assertThat(meanwhile.headers().firstValue("retry-after")).contains("1");
-        assertThat(text(waiting.get(20, TimeUnit.SECONDS), "role")).isEqualTo("ROLE_STANDBY");
+        assertThat(text(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS), "role"))
+                .isEqualTo("ROLE_STANDBY");
     }
 
     @Test
     void stoppingNodeAnswersWaitingCheckIns() throws Exception {
         CompletableFuture<JsonObject> waiting = sendWaiting(B);
 
-        node.server.close(Duration.ofSeconds(20));
+        node.server.close(PATIENCE);
 
-        assertThat(text(waiting.get(20, TimeUnit.SECONDS), "role")).isEqualTo("ROLE_STANDBY");
+        assertThat(text(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS), "role"))
+                .isEqualTo("ROLE_STANDBY");
     }
 
     @ParameterizedTest
@@ -184,9 +190,9 @@ final class HttpLongPollTest {
         String epoch = text(json(http.post(checkIn)), "epoch");
         CompletableFuture<JsonObject> waiting = sendWaiting(checkIn);
 
-        node.server.close(Duration.ofSeconds(20));
+        node.server.close(PATIENCE);
 
-        JsonObject response = waiting.get(20, TimeUnit.SECONDS);
+        JsonObject response = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(text(response, "role")).isEqualTo("ROLE_PRIMARY");
         assertThat(text(response, "epoch")).isEqualTo(epoch);
         assertThat(number(response, "nextCheckInMs")).isLessThanOrEqualTo(500);

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import java.util.List;
 final class HttpNode {
 
     private static final int MAX_BYTES = 1 << 20;
-    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -69,7 +70,7 @@ final class HttpNode {
 
     Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
         return socket;
     }
 

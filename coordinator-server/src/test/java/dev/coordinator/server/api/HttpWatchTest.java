@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import static dev.coordinator.server.api.HttpNode.message;
 import static dev.coordinator.server.api.HttpNode.write;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -115,10 +115,7 @@ final class HttpWatchTest {
     void endedStreamSendsItsReason() throws Exception {
         try (Socket socket = http.connect()) {
             node.log.fail(CommandFailure.NO_LEADER);
-            // A rejection that takes more than half a second is sent as an event instead.
-            await().pollDelay(Duration.ZERO)
-                    .untilAsserted(
-                            () -> assertThat(http.get(WATCH).statusCode()).isEqualTo(503));
+            assertThat(http.get(WATCH).statusCode()).isEqualTo(503);
             // Browsers reconnect only to a stream that has begun.
             BufferedReader in = watch(socket, WATCH, "Accept: text/event-stream\r\n");
             next(in);
@@ -133,7 +130,7 @@ final class HttpWatchTest {
             next(in);
             next(in);
             next(in);
-            node.server.close(Duration.ofSeconds(20));
+            node.server.close(PATIENCE);
             assertThat(next(in).field("data")).contains("NODE_STOPPING");
             assertThat(in.readLine()).isNull();
         }
@@ -158,7 +155,8 @@ final class HttpWatchTest {
     }
 
     private static Event next(BufferedReader in) throws IOException {
-        return new Event(block(in));
+        List<String> lines = block(in);
+        return lines.equals(List.of(":")) ? next(in) : new Event(lines);
     }
 
     /** Lines up to an empty one. */

@@ -15,6 +15,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.testing.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,9 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** Of the last command. */
     volatile boolean wasUrgent;
+
+    /** Of the node. Cluster time is apart from it: see {@link #pass}. */
+    final ManualTime time = new ManualTime();
 
     private record PendingCommand(Command command, CommandCallback commandCallback) {}
 

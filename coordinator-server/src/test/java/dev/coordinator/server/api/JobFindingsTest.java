@@ -9,6 +9,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.Finding;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** What a node reads from the records of jobs, which the primary {@code a} writes. The TTL is two minutes. */
 final class JobFindingsTest {
 
-    private final long now = System.currentTimeMillis() / 1000;
+    private final long now = ManualTime.START.getEpochSecond();
     private TestNode node;
     private long epoch;
     private long seq = 1;

@@ -2,6 +2,7 @@ package dev.coordinator.server.api;
 
 import static dev.coordinator.server.api.TestNode.statusOf;
 import static dev.coordinator.server.api.TestNode.violations;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -293,7 +294,7 @@ final class OverviewTest {
                 .extracting(ActivityPeriod::getCheckIns, ActivityPeriod::getCommitUs)
                 .containsExactly(tuple(1, 1_500));
         assertThat(node.pools()
-                        .withDeadlineAfter(30, TimeUnit.SECONDS)
+                        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                         .watch(WatchRequest.newBuilder()
                                 .setCursor(activity.getCursor())
                                 .build())

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ListHostsRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -18,11 +19,12 @@ import org.junit.jupiter.api.Test;
 /** Requests share a pass over all pools, and too many are rejected. */
 final class PoolScannerTest implements StateReader {
 
-    private final BlockingQueue<Runnable> reads = new LinkedBlockingQueue<>();
+    private final ManualTime time = new ManualTime();
+    private final Queue<Runnable> reads = new ArrayDeque<>();
 
     @Test
-    void waitingRequestsShareTheNextPassUpToALimit() throws InterruptedException {
-        PoolScanner scanner = new PoolScanner(this);
+    void waitingRequestsShareTheNextPassUpToALimit() {
+        PoolScanner scanner = new PoolScanner(this, time);
         AtomicInteger done = new AtomicInteger();
         List<CommandFailure> failures = new CopyOnWriteArrayList<>();
 
@@ -35,14 +37,12 @@ final class PoolScannerTest implements StateReader {
         }
 
         assertThat(failures).containsExactly(CommandFailure.OVERLOADED);
-        runNextRead();
+        time.advance(Duration.ofSeconds(2));
+        reads.remove().run();
         assertThat(done).hasValue(1);
-        runNextRead();
+        assertThat(time.advanceToNextTimer()).as("pause after the pass").hasSeconds(1);
+        reads.remove().run();
         assertThat(done).hasValue(1 + PoolScanner.MAX_WAITING_OF_A_SENDER);
-    }
-
-    private void runNextRead() throws InterruptedException {
-        assertThat(reads.poll(1, TimeUnit.MINUTES)).isNotNull().satisfies(Runnable::run);
     }
 
     @Override

@@ -1,9 +1,10 @@
 package dev.coordinator.server.api;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import com.google.rpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Recorder of one response stream: its messages and how it ended. */
 final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M> {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final BlockingQueue<M> messages = new LinkedBlockingQueue<>();
     private final CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
@@ -71,7 +70,7 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
     /** The next message; waits for it. */
     M next() {
         try {
-            return Optional.ofNullable(messages.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+            return Optional.ofNullable(messages.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
                     .orElseThrow(() -> new AssertionError("no message came; the end: " + end.getNow(Optional.empty())));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
@@ -80,7 +79,7 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
 
     /** Whether a message came before the end; waits for either. */
     boolean isServed() {
-        return served.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+        return served.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /** Messages that were received and not read yet. */
@@ -93,6 +92,6 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
     }
 
     Optional<Throwable> ended() {
-        return end.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+        return end.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 }

@@ -8,9 +8,9 @@ import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.api.CommandDispatcher.RequestRateLimiter;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.testing.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -22,8 +22,8 @@ final class RequestRateLimiterTest {
     private static final int PRIMARIES = 100;
 
     private final List<LimitKind> reached = new ArrayList<>();
-    private long nanos = -5;
-    private final RequestRateLimiter requestRateLimiter = new RequestRateLimiter(10, () -> nanos, reached::add);
+    private final ManualTime time = new ManualTime();
+    private final RequestRateLimiter requestRateLimiter = new RequestRateLimiter(10, reached::add, time);
 
     @Test
     void readsAreRejectedFirstAndRenewalsOfPrimariesLast() {
@@ -49,21 +49,21 @@ final class RequestRateLimiterTest {
         assertThat(error.getMessage()).isEqualTo("requests: at most 10 requests a second of one caller");
         assertThat(error.getDetails(1).unpack(RetryInfo.class).getRetryDelay())
                 .isEqualTo(Duration.newBuilder().setNanos(100_000_000).build());
-        nanos += TimeUnit.MILLISECONDS.toNanos(100);
+        time.advance(java.time.Duration.ofMillis(100));
         assertThat(requestRateLimiter.acquireOrReject(NOISY, PRIMARIES)).isEmpty();
         assertThat(requestRateLimiter.acquireOrReject(NOISY, PRIMARIES)).isPresent();
     }
 
     @Test
     void lowestRateAdmitsEveryKindOfRequestWhenIdle() {
-        RequestRateLimiter slow = new RequestRateLimiter(1, () -> nanos, reached::add);
+        RequestRateLimiter slow = new RequestRateLimiter(1, reached::add, time);
 
         assertThat(slow.acquireOrReject(NOISY, READS)).isEmpty();
     }
 
     @Test
     void noLimitIsSetByDefault() {
-        RequestRateLimiter none = new RequestRateLimiter(0, () -> nanos, reached::add);
+        RequestRateLimiter none = new RequestRateLimiter(0, reached::add, time);
 
         assertThat(IntStream.range(0, 1_000).mapToObj(each -> none.acquireOrReject(NOISY, READS)))
                 .allMatch(error -> error.isEmpty());

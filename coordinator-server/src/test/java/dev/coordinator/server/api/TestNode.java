@@ -18,6 +18,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -59,6 +60,7 @@ final class TestNode implements AutoCloseable {
                 Set.of("console.example")));
     }
 
+    final ManualTime time;
     final ImmediateLog log;
     final ChangePublisher changes;
     final ApiServer server;
@@ -105,7 +107,8 @@ final class TestNode implements AutoCloseable {
         this.reached = reached;
         this.signing = signing;
         this.log = log;
-        this.changes = ChangePublisher.open(settings);
+        this.time = log.time;
+        this.changes = ChangePublisher.open(settings, time);
         log.addListener(changes);
         this.server = ApiServer.start(
                 settings,
@@ -115,7 +118,8 @@ final class TestNode implements AutoCloseable {
                 changes,
                 List.of(new LocalRoute(
                         "/metrics",
-                        (accept, callback) -> callback.accept(new LocalRoute.Page(200, "text/plain", "up 1\n")))));
+                        (accept, callback) -> callback.accept(new LocalRoute.Page(200, "text/plain", "up 1\n")))),
+                time);
         this.port = server.port();
         this.channel = connect();
     }
@@ -311,7 +315,7 @@ final class TestNode implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        server.close(Duration.ofMillis(200));
+        server.close(Duration.ZERO);
         signing.close();
     }
 }

@@ -67,7 +67,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
                 () -> changeProgress,
                 this,
                 new PeerStatusTracker(
-                        new NodeId("n1"), rosterHolder, this, () -> committed, System::nanoTime, checksum, why -> {}),
+                        new NodeId("n1"), rosterHolder, this, () -> committed, checksum, why -> {}, log.time),
                 List::of);
     }
 

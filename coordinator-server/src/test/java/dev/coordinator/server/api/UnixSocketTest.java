@@ -11,6 +11,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PauseRequest;
@@ -32,7 +33,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -120,8 +120,7 @@ final class UnixSocketTest {
         Path rules = Files.writeString(
                 folder.resolve("access.yaml"),
                 "{unix_socket: host, grants: [{to: [host], may: [check_in], pools: [orders], instances: [a]}]}");
-        AccessControl access =
-                AccessControl.open(rules, InstantSource.system(), System::nanoTime, new AccessControlledNode.Silence());
+        AccessControl access = AccessControl.open(rules, new AccessControlledNode.Silence(), new ManualTime());
         Files.delete(rules);
         node = TestNode.with(
                 place("api.sock"),

@@ -49,7 +49,7 @@ final class AccessControlTest {
     @Test
     void certificateIsValidUntilItExpires() throws Exception {
         AccessNode node = new AccessNode(folder, "principals: [{name: ops, certificates: [\"DNS:ops.example\"]}]");
-        long end = node.now.plusSeconds(60).toEpochMilli();
+        long end = node.time.instant().plusSeconds(60).toEpochMilli();
         PresentedCertificate certificate = new PresentedCertificate(List.of("DNS:ops.example"), end);
         Authentication stream = known(node.showing(certificate));
 

@@ -11,6 +11,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +44,9 @@ public final class AccessFileTarget implements FuzzTarget {
         Files.write(file, input);
         ConfigErrors configErrors = new ConfigErrors("access");
         Optional<AccessRules> accessRules = YamlFile.read(file, new FileReader(), configErrors)
-                .flatMap(root ->
-                        new AccessRulesParser(configErrors, FixedTokenIssuer::keys, () -> Instant.EPOCH).parse(root));
+                .flatMap(root -> new AccessRulesParser(
+                                configErrors, FixedTokenIssuer::keys, new ManualTime().setWallClock(Instant.EPOCH))
+                        .parse(root));
         try {
             configErrors.throwIfAny();
         } catch (ConfigurationException rejected) {
@@ -58,7 +60,7 @@ public final class AccessFileTarget implements FuzzTarget {
         CallerCredentials nothing =
                 new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus = new AccessPolicy(
-                        accessRules, Map.of(), new SignatureRateLimiter(System::nanoTime))
+                        accessRules, Map.of(), new SignatureRateLimiter(new ManualTime()))
                 .evaluate(nothing, true);
         require(
                 credentialStatus.failure().isEmpty()

@@ -150,7 +150,7 @@ final class AccessFileTest {
 
     private AccessRules rules(String... lines) throws ConfigurationException {
         AccessNode node = new AccessNode(folder, lines);
-        return AccessRulesParser.read(node.file, new FileReader(), () -> AccessNode.NOW);
+        return AccessRulesParser.read(node.file, new FileReader(), node.time);
     }
 
     @Test

@@ -7,14 +7,15 @@ import dev.coordinator.server.auth.AccessRules.TokenHash;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Access control with rules in a file and a clock that the test advances. */
 final class AccessNode {
@@ -23,14 +24,15 @@ final class AccessNode {
 
     final List<String> reported = new ArrayList<>();
     final Path file;
-    volatile Instant now = NOW;
+    final ManualTime time = new ManualTime().setWallClock(NOW);
     private final AccessControl control;
 
     AccessNode(Path folder, String... lines) throws ConfigurationException {
         file = folder.resolve("access.yaml");
         write(lines);
         control = AccessControl.open(
-                file, () -> now, () -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()), new AccessMeter() {
+                file,
+                new AccessMeter() {
                     @Override
                     public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {
                         reported.add("refused " + reason);
@@ -45,7 +47,8 @@ final class AccessNode {
                     public void fileChecked(boolean isInForce) {
                         reported.add(isInForce ? "in force" : "not in force");
                     }
-                });
+                },
+                time);
     }
 
     AccessControl control() {
@@ -67,7 +70,7 @@ final class AccessNode {
     }
 
     synchronized void advanceSeconds(long seconds) {
-        now = now.plusSeconds(seconds);
+        time.advance(Duration.ofSeconds(seconds));
     }
 
     AuthenticationResult showing(String token) {

@@ -186,7 +186,7 @@ final class RemoteKeySetTest {
     }
 
     private void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             node.control().tick();
             assertion.run();
         });
@@ -210,7 +210,7 @@ final class RemoteKeySetTest {
     }
 
     private void respond(HttpExchange exchange) throws IOException {
-        boolean unused = Uninterruptibles.awaitUninterruptibly(gate, Duration.ofMinutes(2));
+        Uninterruptibles.awaitUninterruptibly(gate);
         authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
         exchange.sendResponseHeaders(status, 0);
         exchange.getResponseBody().write(published.getBytes(StandardCharsets.UTF_8));

@@ -11,6 +11,7 @@ import dev.coordinator.server.config.ConfigErrors;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -35,8 +36,9 @@ public final class TokensTarget implements FuzzTarget {
             Files.writeString(file, FixedTokenIssuer.RULES);
             ConfigErrors configErrors = new ConfigErrors("access");
             Optional<AccessRules> accessRules = YamlFile.read(file, new FileReader(), configErrors)
-                    .flatMap(
-                            root -> new AccessRulesParser(configErrors, FixedTokenIssuer::keys, () -> NOW).parse(root));
+                    .flatMap(root -> new AccessRulesParser(
+                                    configErrors, FixedTokenIssuer::keys, new ManualTime().setWallClock(NOW))
+                            .parse(root));
             Files.delete(file);
             return accessRules.orElseThrow();
         } catch (IOException e) {
@@ -50,7 +52,7 @@ public final class TokensTarget implements FuzzTarget {
         CallerCredentials shown =
                 new CallerCredentials(Optional.of(header), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus = new AccessPolicy(
-                        accessRules, Map.of(), new SignatureRateLimiter(System::nanoTime))
+                        accessRules, Map.of(), new SignatureRateLimiter(new ManualTime()))
                 .evaluate(shown, true);
         if (credentialStatus.failure().isPresent()) {
             String why = credentialStatus.failure().get().message();

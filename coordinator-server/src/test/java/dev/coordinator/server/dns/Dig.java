@@ -1,5 +1,7 @@
 package dev.coordinator.server.dns;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -39,7 +41,7 @@ public final class Dig {
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port);
         // The default is one second, also for TCP. After that the client silently returns the truncated response.
-        environment.put("com.sun.jndi.dns.timeout.initial", "20000");
+        environment.put("com.sun.jndi.dns.timeout.initial", Long.toString(PATIENCE.toMillis()));
         environment.put("com.sun.jndi.dns.timeout.retries", "2");
         InitialDirContext context = new InitialDirContext(environment);
         try {

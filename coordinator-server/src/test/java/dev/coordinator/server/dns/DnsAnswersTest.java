@@ -10,6 +10,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.dns.DnsRecord;
@@ -18,13 +19,11 @@ import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsSection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,13 +48,13 @@ final class DnsAnswersTest {
             .operate("stopping", new Operation.Switchover(Optional.empty()));
 
     private final List<Enum<?>> results = new CopyOnWriteArrayList<>();
-    private final AtomicLong nanos = new AtomicLong();
+    private final ManualTime time = new ManualTime();
     private final DnsServer server = new DnsServer(
             new DnsZone("c.test", () -> List.of("10.0.0.1", "n2.example")),
             Optional.empty(),
             state,
             results::add,
-            nanos::get);
+            time);
 
     @AfterEach
     void close() {
@@ -192,6 +191,7 @@ final class DnsAnswersTest {
         assertThat(responses).isEmpty();
 
         state.failWith(Optional.empty());
+        time.advanceToNextTimer();
         await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.ANSWERED));
     }
 
@@ -200,7 +200,7 @@ final class DnsAnswersTest {
         state.failWith(Optional.of(CommandFailure.NO_LEADER));
         assertThat(send(Dig.query("billing.primary.c.test", "A"))).isEmpty();
 
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        time.advance(Duration.ofSeconds(2));
 
         await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.FAILED));
     }
@@ -220,9 +220,9 @@ final class DnsAnswersTest {
                 grants:
                   - {to: [guest], may: [read], pools: [billing]}
                 """);
-        AccessControl access = AccessControl.open(rules, InstantSource.system(), System::nanoTime, new Unmeasured());
+        AccessControl access = AccessControl.open(rules, new Unmeasured(), time);
         try (DnsServer guarded =
-                new DnsServer(new DnsZone("c.test", List::of), Optional.of(access), state, results::add, () -> 0)) {
+                new DnsServer(new DnsZone("c.test", List::of), Optional.of(access), state, results::add, time)) {
             guarded.serve(Dig.bytes(Dig.query("billing.primary.c.test", "A")), "192.0.2.1", true, response -> {});
             guarded.serve(Dig.bytes(Dig.query("stopping.primary.c.test", "A")), "192.0.2.1", true, response -> {});
         }
@@ -295,15 +295,15 @@ final class DnsAnswersTest {
 
     @Test
     void eachSourceHasALimitPerSecond() {
-        long[] nanos = {0};
-        DnsServer.QueryLimiter limiter = new DnsServer.QueryLimiter(() -> nanos[0]);
+
+        DnsServer.QueryLimiter limiter = new DnsServer.QueryLimiter(time);
         for (int i = 0; i < DnsServer.QueryLimiter.MAX_PER_SECOND; i++) {
             assertThat(limiter.tryAcquire("a")).isTrue();
         }
 
         assertThat(limiter.tryAcquire("a")).isFalse();
         assertThat(limiter.tryAcquire("b")).isTrue();
-        nanos[0] += 1_000_000_000;
+        time.advance(Duration.ofSeconds(1));
         assertThat(limiter.tryAcquire("a")).isTrue();
     }
 

@@ -1,10 +1,12 @@
 package dev.coordinator.server.dns;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,10 +20,8 @@ import javax.naming.NamingException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Queries over loopback, by the JDK's DNS client and by hand. */
-@Timeout(60)
 final class DnsServerTest {
 
     private final PoolState state = new PoolState().checkIn("billing", "a", "10.0.0.7:8080");
@@ -37,7 +37,8 @@ final class DnsServerTest {
                 state,
                 List::of,
                 result -> {},
-                LimitMeter.NONE);
+                LimitMeter.NONE,
+                new ManualTime());
     }
 
     @AfterEach
@@ -76,6 +77,7 @@ final class DnsServerTest {
     void oneConnectionServesSeveralQueriesAndEndsWithATooLongOne() throws IOException {
         byte[] query = Dig.query("billing.primary.c.test", "A");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) PATIENCE.toMillis());
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             for (int i = 0; i < 2; i++) {

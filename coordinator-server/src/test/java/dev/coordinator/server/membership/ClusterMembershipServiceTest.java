@@ -17,6 +17,8 @@ import dev.coordinator.server.membership.ClusterMembershipService.MembershipResu
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -264,10 +266,10 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void drainedLeaderRetriesTheTransferOnceASecond() {
-        long[] now = {0};
+        ManualTime time = new ManualTime();
         boolean[] draining = {false};
         DrainLeadershipTransfer drainLeadershipTransfer =
-                new DrainLeadershipTransfer(id(1), membership(three), () -> draining[0], three::status, () -> now[0]);
+                new DrainLeadershipTransfer(id(1), membership(three), () -> draining[0], three::status, time);
         setNodeInfo(2, false);
 
         drainLeadershipTransfer.tick();
@@ -278,11 +280,11 @@ final class ClusterMembershipServiceTest {
         drainLeadershipTransfer.tick();
         assertThat(three.requests).containsOnlyOnce("hand over to n2");
 
-        now[0] += 1_000_000_000L;
+        time.advance(Duration.ofSeconds(1));
         drainLeadershipTransfer.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
 
-        now[0] += 1_000_000_000L;
+        time.advance(Duration.ofSeconds(1));
         three.role = LogStatus.RaftRole.FOLLOWER;
         drainLeadershipTransfer.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);

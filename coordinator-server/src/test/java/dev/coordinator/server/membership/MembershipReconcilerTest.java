@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.coordinator.lease.Requester;
+import dev.coordinator.server.Clocks;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.NodeChange;
@@ -17,6 +18,8 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +29,18 @@ final class MembershipReconcilerTest {
     private static final ClusterMember FOURTH =
             new ClusterMember(id(4), new StorageId(77), api(4), raft(4), MemberState.JOINING);
 
-    private static final long SECOND = 1_000_000_000L;
+    private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private long now = Long.MAX_VALUE - SECOND;
+    private final ManualTime time = new ManualTime();
     private final FakeVoterConfiguration three = new FakeVoterConfiguration(3);
     private final MembershipReconciler membershipReconciler = new MembershipReconciler(
-            id(1), three.rosterHolder, three::replaceRoster, three, three::status, Runnable::run, () -> now);
+            id(1),
+            three.rosterHolder,
+            three::replaceRoster,
+            three,
+            three::status,
+            Runnable::run,
+            Clocks.overflowingAfter(SECOND, time));
 
     @Test
     void firstLeaderWritesTheConfiguredNodesToTheRoster() {
@@ -81,7 +90,7 @@ final class MembershipReconcilerTest {
         tick(3);
         assertThat(three.requests).containsOnlyOnce("add n4");
 
-        now += SECOND;
+        time.advance(SECOND);
         three.obstacle = Optional.empty();
         tick(2);
 
@@ -170,13 +179,13 @@ final class MembershipReconcilerTest {
         membershipReconciler.tick();
         assertThat(membershipReconciler.progress()).contains(new ChangeProgress(id(4), 120, ""));
 
-        now += SECOND;
+        time.advance(SECOND);
         three.listening = Optional.empty();
         membershipReconciler.tick();
         assertThat(membershipReconciler.progress())
                 .contains(new ChangeProgress(id(4), 120, "it does not respond at 10.0.0.4:7401"));
 
-        now += SECOND;
+        time.advance(SECOND);
         three.listening = Optional.of(new NodeInfo(id(4), new StorageId(5), 0, false));
         membershipReconciler.tick();
         assertThat(membershipReconciler.progress().orElseThrow().lastError()).contains("another data directory");
@@ -204,7 +213,7 @@ final class MembershipReconcilerTest {
         assertThat(three.rosterHolder.replicated()).isEqualTo(Roster.NONE);
 
         three.logCommandFailure = Optional.empty();
-        now += SECOND;
+        time.advance(SECOND);
         membershipReconciler.tick();
 
         assertThat(three.rosterHolder.replicated()).isEqualTo(three.rosterHolder.seed());

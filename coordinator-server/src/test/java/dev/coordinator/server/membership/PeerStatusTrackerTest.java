@@ -10,13 +10,14 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.replication.LogChecksumHistory;
+import dev.coordinator.testing.ManualTime;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -32,20 +33,13 @@ final class PeerStatusTrackerTest {
     private final RosterHolder rosterHolder =
             new RosterHolder(new Roster(1, List.of(member(SELF), member(NEAR), member(GONE))));
     private long committed = 100;
-    private long seconds;
+    private final ManualTime time = new ManualTime();
 
     /** Time after which a silent node counts as unreachable. */
     private long patienceMillis = 500;
 
-    private long waitedMillis;
     private final PeerStatusTracker peerStatusTracker = new PeerStatusTracker(
-            SELF,
-            rosterHolder,
-            voterConfiguration(),
-            () -> committed,
-            () -> TimeUnit.MILLISECONDS.toNanos(1000 * seconds + waitedMillis),
-            new LogChecksumHistory(),
-            why -> {});
+            SELF, rosterHolder, voterConfiguration(), () -> committed, new LogChecksumHistory(), why -> {}, time);
 
     @Test
     void respondingNodesHaveTheirLag() {
@@ -65,11 +59,11 @@ final class PeerStatusTrackerTest {
         peerStatusTracker.lagByNode();
         assertThat(requests).containsExactly(NEAR, GONE);
 
-        seconds = 2;
+        time.advance(Duration.ofSeconds(2));
         peerStatusTracker.lagByNode();
         assertThat(requests).containsExactly(NEAR, GONE, NEAR);
 
-        seconds = 31;
+        time.advance(Duration.ofSeconds(29));
         peerStatusTracker.lagByNode();
         assertThat(requests).containsExactly(NEAR, GONE, NEAR, NEAR, GONE);
     }
@@ -81,7 +75,7 @@ final class PeerStatusTrackerTest {
         peerStatusTracker.tick();
         peerStatusTracker.tick();
 
-        seconds = 2;
+        time.advance(Duration.ofSeconds(2));
         peerStatusTracker.tick();
 
         assertThat(requests).containsExactly(NEAR, GONE, NEAR, GONE);
@@ -92,7 +86,7 @@ final class PeerStatusTrackerTest {
         peerStatusTracker.lagByNode();
         stored.clear();
 
-        seconds = 60;
+        time.advance(Duration.ofSeconds(60));
         assertThat(peerStatusTracker.lagByNode()).isEmpty();
     }
 
@@ -112,7 +106,7 @@ final class PeerStatusTrackerTest {
     private void info(HostPort raft, Object callback) {
         NodeId node = new NodeId(raft.host());
         requests.add(node);
-        waitedMillis += stored.containsKey(node) ? 0 : patienceMillis;
+        time.advance(Duration.ofMillis(stored.containsKey(node) ? 0 : patienceMillis));
         ((Consumer<Optional<NodeInfo>>) callback)
                 .accept(Optional.ofNullable(stored.get(node))
                         .map(index -> new NodeInfo(node, StorageId.FIRST, index, false)));

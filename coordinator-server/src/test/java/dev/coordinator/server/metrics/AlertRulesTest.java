@@ -2,6 +2,7 @@ package dev.coordinator.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ final class AlertRulesTest {
     }
 
     @Test
+    @FullTier("needs promtool")
     void promtoolAcceptsTheRulesAndTheirTestsPass() throws Exception {
         assertThat(promtool("check", "rules", RULES)).contains("SUCCESS");
         assertThat(promtool("check", "config", EXAMPLE)).contains("SUCCESS");

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,9 +18,13 @@ import java.nio.file.StandardOpenOption;
 public record CommandRun(int status, String out, String err) {
 
     public static CommandRun of(String... arguments) {
+        return of(Time.system(), arguments);
+    }
+
+    static CommandRun of(Time time, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = Main.commandLine()
+        int status = Main.commandLine(time)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);
@@ -33,14 +38,22 @@ public record CommandRun(int status, String out, String err) {
 
     /** Appends the output to a file, and returns the exit status. */
     public static int logged(Path log, String... arguments) throws IOException {
-        CommandRun run = of(arguments);
+        return logged(log, Time.system(), arguments);
+    }
+
+    static int logged(Path log, Time time, String... arguments) throws IOException {
+        CommandRun run = of(time, arguments);
         Files.writeString(log, run.output(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         return run.status();
     }
 
     /** The id for a cluster that is restored from this backup. */
     public static String newClusterId(Path backup) {
-        CommandRun run = of("new-cluster-id", "--restore", backup.toString());
+        return newClusterId(backup, Time.system());
+    }
+
+    static String newClusterId(Path backup, Time time) {
+        CommandRun run = of(time, "new-cluster-id", "--restore", backup.toString());
         if (run.status() != ServerExitStatus.OK) {
             throw new AssertionError(run.output());
         }

@@ -15,6 +15,8 @@ import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -52,6 +54,8 @@ final class ConfigureCommandTest {
 
     /** Each node uses two consecutive ones. */
     private final List<Integer> ports = FreePorts.draw(6);
+
+    private final ManualTime time = new ManualTime();
 
     @Test
     void oneNodeNeedsOnlyItsAddress() throws Exception {
@@ -258,7 +262,7 @@ final class ConfigureCommandTest {
                 .isZero();
         assertThat(folder.resolve("etc-n1/issuer.pem")).hasSameBinaryContentAs(folder.resolve("issuer.pem"));
         Files.delete(folder.resolve("issuer.pem"));
-        assertThat(CommandRun.of("check", "--config", config().toString()).status())
+        assertThat(CommandRun.of(time, "check", "--config", config().toString()).status())
                 .isZero();
     }
 
@@ -433,7 +437,7 @@ final class ConfigureCommandTest {
         String[] options = {"--cluster", nodes("n1"), "--restore", backup.toString()};
         assertThat(configure("n1", options)).isEqualTo(ServerExitStatus.USAGE);
         assertThat(output.toString()).contains("new-cluster-id --restore " + backup);
-        String id = CommandRun.newClusterId(backup);
+        String id = CommandRun.newClusterId(backup, time);
 
         assertThat(configure("n1", append(options, "--cluster-id", id)))
                 .as(output.toString())
@@ -469,6 +473,7 @@ final class ConfigureCommandTest {
         }
         for (String name : List.of("-", socket.toString(), folder.toString())) {
             assertThat(CommandRun.of(
+                                    time,
                                     "configure",
                                     "--node",
                                     "n1",
@@ -484,6 +489,7 @@ final class ConfigureCommandTest {
 
     @Test
     @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @FullTier("needs root")
     void rootGivesTheDataToTheOwnerOfItsFolder() throws Exception {
         Path volume = Files.createDirectory(folder.resolve("volume"));
         Files.setAttribute(volume, "unix:uid", 12_345);
@@ -509,7 +515,7 @@ final class ConfigureCommandTest {
 
         assertThat(configure("n2", "--cluster", nodes("n2"), "--tls", pki.toString()))
                 .isEqualTo(ServerExitStatus.USAGE);
-        CommandRun check = CommandRun.of("check", "--config", config().toString());
+        CommandRun check = CommandRun.of(time, "check", "--config", config().toString());
 
         assertThat(folder.resolve("data-n2")).doesNotExist();
         assertThat(check.status()).isEqualTo(ServerExitStatus.USAGE);
@@ -522,8 +528,11 @@ final class ConfigureCommandTest {
 
     /** Writes the configuration of n1 again, without naming its data directory. */
     private int overwrite(String node, String... options) {
-        CommandRun run = CommandRun.of(append(
-                new String[] {"configure", "--node", node, "--config", config().toString(), "--overwrite"}, options));
+        CommandRun run = CommandRun.of(
+                time,
+                append(
+                        new String[] {"configure", "--node", node, "--config", config().toString(), "--overwrite"},
+                        options));
         output.write(run.output());
         return run.status();
     }
@@ -544,7 +553,7 @@ final class ConfigureCommandTest {
                 "--data",
                 folder.resolve("data-" + node).toString()));
         whole.addAll(List.of(options));
-        CommandRun run = CommandRun.of(whole.toArray(String[]::new));
+        CommandRun run = CommandRun.of(time, whole.toArray(String[]::new));
         output.write(run.output());
         return run.status();
     }

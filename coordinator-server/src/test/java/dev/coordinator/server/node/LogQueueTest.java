@@ -1,8 +1,10 @@
 package dev.coordinator.server.node;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.testing.ManualTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -14,11 +16,10 @@ import org.junit.jupiter.api.Test;
 /** No caller waits for a blocked output, and no line is lost without being counted. */
 final class LogQueueTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
     private final List<String> written = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> readable = new CompletableFuture<>();
-    private final LogQueue queue = new LogQueue(this::write, 100);
+    private final ManualTime time = new ManualTime();
+    private final LogQueue queue = new LogQueue(this::write, 100, time);
 
     private void write(byte[] line) {
         readable.join();
@@ -29,12 +30,14 @@ final class LogQueueTest {
     void linesBeyondTheLimitAreDroppedAndTheOthersKeepTheirOrder() {
         queue.start();
         add(25);
-        queue.flush(Duration.ofHours(1));
+        CompletableFuture<Void> flushed = CompletableFuture.runAsync(() -> queue.flush(Duration.ofHours(1)));
+        assertThat(time.advanceToNextTimer()).as("wait for a blocked output").hasSeconds(1);
+        assertThat(flushed).succeedsWithin(PATIENCE);
         assertThat(queue.dropped()).isEqualTo(15);
 
         readable.complete(true);
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(written).isEqualTo(lines(10)));
+        await().untilAsserted(() -> assertThat(written).isEqualTo(lines(10)));
     }
 
     @Test
@@ -42,14 +45,13 @@ final class LogQueueTest {
         queue.start();
         Thread patient = new LogQueue.PatientThread(() -> add(1_000));
         patient.start();
-        await().atMost(PATIENCE).until(() -> patient.getState() == Thread.State.WAITING);
+        await().until(() -> patient.getState() == Thread.State.WAITING);
         queue.add("urgent".getBytes(StandardCharsets.UTF_8));
 
         readable.complete(true);
         patient.join(PATIENCE.toMillis());
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(written).hasSize(1_001).contains("urgent"));
+        await().untilAsserted(() -> assertThat(written).hasSize(1_001).contains("urgent"));
         assertThat(queue.dropped()).isZero();
     }
 

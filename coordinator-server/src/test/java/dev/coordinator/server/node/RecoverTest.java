@@ -11,6 +11,7 @@ import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.raft.RaftNodeConfig;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -137,6 +138,7 @@ final class RecoverTest {
                 """.replace("DATA", folder.resolve("data").toString()).replace("PORT", Integer.toString(portOfB)));
         return CommandRun.logged(
                 output(),
+                new ManualTime(),
                 Stream.concat(Stream.of("recover", "--config", configuration.toString()), Stream.of(arguments))
                         .toArray(String[]::new));
     }

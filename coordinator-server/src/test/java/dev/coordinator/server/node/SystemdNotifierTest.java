@@ -3,6 +3,7 @@ package dev.coordinator.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.testing.ManualTime;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Socket;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that systemd receives from a node. */
 final class SystemdNotifierTest {
+
+    private final ManualTime time = new ManualTime();
 
     @TempDir
     private Path folder;
@@ -40,7 +43,7 @@ final class SystemdNotifierTest {
 
     @Test
     void readinessIsReportedOnceWithoutAWatchdog() throws IOException {
-        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address));
+        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address), time);
 
         assertThat(receive()).isEqualTo("READY=1");
         assertThat(receive()).isEmpty();
@@ -48,18 +51,18 @@ final class SystemdNotifierTest {
 
     @Test
     void aWatchdogReceivesMessagesRegularly() throws IOException {
-        // Not more often, because the thread that sends them lives as long as this JVM.
-        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address, "WATCHDOG_USEC", "320000"));
+        SystemdNotifier.reportReady(Map.of("NOTIFY_SOCKET", address, "WATCHDOG_USEC", "320000"), time);
 
         assertThat(receive()).isEqualTo("READY=1");
         for (int message = 0; message < 3; message++) {
+            assertThat(time.advanceToNextTimer()).hasMillis(80);
             await().until(this::receive, "WATCHDOG=1"::equals);
         }
     }
 
     @Test
     void withoutSystemdNothingHappens() throws IOException {
-        SystemdNotifier.reportReady(Map.of("WATCHDOG_USEC", "4000"));
+        SystemdNotifier.reportReady(Map.of("WATCHDOG_USEC", "4000"), time);
 
         assertThat(receive()).isEmpty();
     }

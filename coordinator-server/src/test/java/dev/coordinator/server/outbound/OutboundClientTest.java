@@ -1,5 +1,6 @@
 package dev.coordinator.server.outbound;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,8 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.server.outbound.OutboundClient.AddressLookup;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.webhook.Receiver;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -49,12 +53,13 @@ final class OutboundClientTest {
     Path folder;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ManualTime time = new ManualTime();
+    private final ScheduledExecutorService timer = time.newScheduler(Thread::new);
     private final TestAuthority authority = new TestAuthority("hooks");
     private final List<String> requestLines = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
     private AddressLookup lookup = host -> List.of(FIRST);
-    private Duration timeout = Duration.ofSeconds(30);
+    private Duration timeout = PATIENCE;
 
     @AfterEach
     void stop() throws Exception {
@@ -84,6 +89,7 @@ final class OutboundClientTest {
     }
 
     @Test
+    @FullTier("waits for the timeout of a socket")
     void addressThatIsSilentInTheHandshakeLeavesTimeForTheNext() throws Exception {
         int port = serveTls(authority.leaf("h").names(GeneralName.dNSName, "hooks.test"));
         // The first handshake of a JVM loads many classes, which must not count against the short timeout.
@@ -124,7 +130,10 @@ final class OutboundClientTest {
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nk\r\n3\r\neys\r\n0\r\n\r\n")) {
             OutboundClient client = client("http://hooks.test:" + serve(FIRST, 0, response));
 
-            assertThat(client.get(Map.of(), 4).get(1, TimeUnit.MINUTES).body()).contains("keys");
+            assertThat(client.get(Map.of(), 4)
+                            .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                            .body())
+                    .contains("keys");
         }
     }
 
@@ -143,22 +152,24 @@ final class OutboundClientTest {
         CountDownLatch end = new CountDownLatch(1);
         opened.add(end::countDown);
         lookup = host -> {
-            boolean unused = Uninterruptibles.awaitUninterruptibly(end, Duration.ofMinutes(2));
+            Uninterruptibles.awaitUninterruptibly(end);
             throw new UnknownHostException(host);
         };
-        timeout = Duration.ofMillis(100);
+        CompletableFuture<String> outcome = begin(client("http://hooks.test"));
 
-        assertThat(post(client("http://hooks.test"))).isEqualTo("no response in time");
+        assertThat(time.advanceToNextTimer()).isEqualTo(timeout);
+
+        assertThat(outcome).succeedsWithin(PATIENCE).isEqualTo("no response in time");
     }
 
     @Test
     void causeOfATlsFailureIsNamed() throws Exception {
-        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+        Instant past = TestAuthority.VALID_FROM;
+        Instant future = TestAuthority.VALID_TO;
 
-        assertThat(postTo(authority.node("h").valid(yesterday, yesterday.plusSeconds(1))))
+        assertThat(postTo(authority.node("h").valid(past, past.plusSeconds(1))))
                 .startsWith("TLS failed: the certificate has expired");
-        assertThat(postTo(authority.node("h").valid(tomorrow, tomorrow.plusSeconds(1))))
+        assertThat(postTo(authority.node("h").valid(future, future.plusSeconds(1))))
                 .startsWith("TLS failed: the certificate is not valid yet");
         assertThat(postTo(new TestAuthority("other").node("h"))).startsWith("TLS failed: no trusted authority");
         assertThat(postTo(authority.leaf("h").names(GeneralName.dNSName, "other.test")))
@@ -221,16 +232,19 @@ final class OutboundClientTest {
     private OutboundClient client(String url) throws IOException {
         SSLContext trust = TrustedAuthorities.parse(Files.readString(authority.writeTo(folder, "ca.crt")));
         OutboundClient client =
-                new OutboundClient(URI.create(url), Optional.of(trust), timeout, threads, timer, lookup);
+                new OutboundClient(URI.create(url), Optional.of(trust), timeout, threads, timer, lookup, time);
         opened.add(client);
         return client;
     }
 
     /** Returns the status, or the explanation of the failure. */
     private static String post(OutboundClient client) throws Exception {
+        return begin(client).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static CompletableFuture<String> begin(OutboundClient client) {
         return client.post(Map.of(), "", 100)
                 .thenApply(response -> String.valueOf(response.status()))
-                .exceptionally(OutboundFailures::describe)
-                .get(1, TimeUnit.MINUTES);
+                .exceptionally(OutboundFailures::describe);
     }
 }

@@ -11,6 +11,8 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ final class OutboxTest {
     private static final WebhookName LEDGER = new WebhookName("ledger");
     private static final Change CHANGE = change("p");
 
-    private final Outbox outbox = new Outbox(() -> 7);
+    private final ManualTime time = new ManualTime();
+    private final Outbox outbox = new Outbox(time);
 
     @Test
     void withoutAWebhookNoEventIsKept() {
@@ -47,7 +50,9 @@ final class OutboxTest {
         assertThat(outbox.progress(PAGER)).contains(DeliveryProgress.from(5));
         assertThat(ids(ChangeId.NONE)).containsExactly(new ChangeId(6, 0), new ChangeId(6, 1));
         assertThat(ids(new ChangeId(6, 1))).containsExactly(new ChangeId(6, 1));
-        assertThat(outbox.events(ChangeId.NONE, 1)).hasSize(1).allMatch(queuedEvent -> queuedEvent.nanos() == 7);
+        assertThat(outbox.events(ChangeId.NONE, 1))
+                .hasSize(1)
+                .allMatch(queuedEvent -> queuedEvent.nanos() == time.nanoTime());
     }
 
     @Test
@@ -134,13 +139,14 @@ final class OutboxTest {
     void snapshotRestoresTheOutbox() {
         outbox.applied(1, List.of(), named(PAGER, DeliveryProgress.NONE));
         outbox.applied(2, List.of(CHANGE), DeliveryProgressUpdate.NONE);
-        Outbox other = new Outbox(() -> 9);
+        time.advance(Duration.ofSeconds(2));
+        Outbox other = new Outbox(time);
         other.applied(1, List.of(), named(LEDGER, DeliveryProgress.NONE));
 
         other.restore(outbox.snapshot());
 
         assertThat(other.snapshot()).isEqualTo(outbox.snapshot());
-        assertThat(other.events(ChangeId.NONE, 10)).allMatch(queuedEvent -> queuedEvent.nanos() == 9);
+        assertThat(other.events(ChangeId.NONE, 10)).allMatch(queuedEvent -> queuedEvent.nanos() == time.nanoTime());
     }
 
     @Test

@@ -1,10 +1,13 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.PeerTransport;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes may create their first data directory while other nodes of the cluster are running. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class ClusterProbeTest {
 
     private static final NodeId A = new NodeId("a");
@@ -68,7 +72,8 @@ final class ClusterProbeTest {
             ClusterProbe.answerProbes(group.node(B).peers(), node -> Optional.of(false))
                     .serve(NOT_ASKED);
 
-            assertThat(new ClusterProbe(group.settings(C), 0, Duration.ofSeconds(1)).findReasonNotToBootstrap(false))
+            assertThat(new ClusterProbe(group.settings(C), 0, Duration.ofSeconds(1), Time.system())
+                            .findReasonNotToBootstrap(false))
                     .isPresent();
         }
     }
@@ -101,7 +106,7 @@ final class ClusterProbeTest {
         try (TestGroup group = TestGroup.of(root, 1_000_000, "a", "b", "c");
                 ServerSocket hung = new ServerSocket(group.address(A).port(), 9, InetAddress.getLoopbackAddress())) {
             assertThat(hung.isBound()).isTrue();
-            ClusterProbe probe = new ClusterProbe(group.settings(C), 0, SHORT);
+            ClusterProbe probe = new ClusterProbe(group.settings(C), 0, SHORT, Time.system());
 
             assertThat(probe.findReasonNotToBootstrap(false).orElseThrow())
                     .contains("something listens at " + group.address(A), "--even-if-others-answer");
@@ -123,15 +128,14 @@ final class ClusterProbeTest {
             List<String> reasons = new CopyOnWriteArrayList<>();
             CompletableFuture<Void> a = startWhenPermitted(group, A, reasons::add);
             CompletableFuture<Void> b = startWhenPermitted(group, B, reasons::add);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> reasons.stream().anyMatch(reason -> reason.contains("but only [b] did")));
+            await().until(() -> reasons.stream().anyMatch(reason -> reason.contains("but only [b] did")));
             assertThat(a).isNotDone();
             assertThat(b).isNotDone();
 
-            startWhenPermitted(group, C, reason -> {}).get(1, TimeUnit.MINUTES);
+            startWhenPermitted(group, C, reason -> {}).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
-            a.get(1, TimeUnit.MINUTES);
-            b.get(1, TimeUnit.MINUTES);
+            a.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            b.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             group.awaitLeader();
         }
     }
@@ -139,7 +143,7 @@ final class ClusterProbeTest {
     @Test
     void waitEndsWhenAnOperatorCreatesADirectory() throws Exception {
         try (TestGroup group = TestGroup.named(root, 1_000_000, "a", "b", "c")) {
-            new ClusterProbe(group.settings(C), 0).awaitPermission(reason -> {
+            new ClusterProbe(group.settings(C), 0, Time.system()).awaitPermission(reason -> {
                 assertThat(reason).contains("2 must respond");
                 makeJoining(group, C);
             });
@@ -150,7 +154,7 @@ final class ClusterProbeTest {
         return CompletableFuture.runAsync(
                 () -> {
                     try {
-                        new ClusterProbe(group.settings(node), 0).awaitPermission(reporter);
+                        new ClusterProbe(group.settings(node), 0, Time.system()).awaitPermission(reporter);
                         DataDirectory.bootstrap(group.folder(node), group.clusterId(), node);
                         ClusterProbe.answerProbes(group.start(node).peers(), other -> Optional.of(false))
                                 .serve(NOT_ASKED);
@@ -175,13 +179,12 @@ final class ClusterProbeTest {
         group.start(B);
         group.awaitLeader();
         // A node reports the last sample of its status.
-        TestGroup.awaitFromNow()
-                .until(() -> group.node(A).status().lastLogIndex() > 0
-                        && group.node(B).status().lastLogIndex() > 0);
+        await().until(() -> group.node(A).status().lastLogIndex() > 0
+                && group.node(B).status().lastLogIndex() > 0);
         return group;
     }
 
     private static Optional<String> objection(TestGroup group) throws InterruptedException {
-        return new ClusterProbe(group.settings(C), 0).findReasonNotToBootstrap(false);
+        return new ClusterProbe(group.settings(C), 0, Time.system()).findReasonNotToBootstrap(false);
     }
 }

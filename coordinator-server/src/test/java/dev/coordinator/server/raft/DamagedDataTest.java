@@ -2,11 +2,13 @@ package dev.coordinator.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.server.replication.LogReplayer;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Damaged data stops a node at its start and never loses a decision. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class DamagedDataTest {
 
     private static final NodeId NODE = new NodeId("alone");
@@ -160,7 +163,7 @@ final class DamagedDataTest {
             NodeId late = group.someFollower();
             NodeId leader = group.awaitLeader();
             // The position excludes the last write, so there must be an earlier one.
-            TestGroup.awaitFromNow().until(() -> group.node(late).logWrites().count() > 0);
+            await().until(() -> group.node(late).logWrites().count() > 0);
             List<String> entries = new ArrayList<>(group.appendMany("before", 10));
             group.awaitEverywhere(entries);
             group.stop(late);

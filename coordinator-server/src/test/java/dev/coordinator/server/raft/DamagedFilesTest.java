@@ -15,6 +15,7 @@ import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real files of a node, damaged in many places: each is read correctly, or the damage is reported. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class DamagedFilesTest {
 
     private static final NodeId NODE = new NodeId("alone");

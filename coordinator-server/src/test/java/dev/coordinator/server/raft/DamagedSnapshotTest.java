@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged snapshot on the leader costs no node its data, and is replaced. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class DamagedSnapshotTest {
 
     @TempDir
@@ -37,8 +39,7 @@ final class DamagedSnapshotTest {
                 }
 
                 group.start(away);
-                await().atMost(TestGroup.TIMEOUT)
-                        .until(() -> group.stateMachine(leader).requestedEntries() > requested);
+                await().until(() -> group.stateMachine(leader).requestedEntries() > requested);
                 entries.addAll(group.appendMany(file, 1));
 
                 group.awaitEverywhere(entries);
@@ -60,8 +61,7 @@ final class DamagedSnapshotTest {
             zeroMiddle(snapshot(group, leader).resolve("state"));
 
             group.start(away);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.stateMachine(away).damagedSnapshots() >= 2);
+            await().until(() -> group.stateMachine(away).damagedSnapshots() >= 2);
 
             assertThat(snapshot(group, away)).isEqualTo(own);
             assertThat(group.whyStopped(away)).isEmpty();
@@ -84,7 +84,7 @@ final class DamagedSnapshotTest {
     private void takeSnapshot(TestGroup group, NodeId node) {
         long before = group.node(node).status().appliedIndex();
         entries.addAll(group.appendMany("bulk", 15));
-        await().atMost(TestGroup.TIMEOUT).pollInterval(Duration.ofMillis(30)).until(() -> {
+        await().pollInterval(Duration.ofMillis(30)).until(() -> {
             boolean isTaken = SnapshotMetadata.latestIndex(group.folder(node).resolve("snapshot")) > before;
             if (!isTaken && !Files.exists(group.folder(node).resolve("snapshot/temp"))) {
                 entries.addAll(group.appendMany("more", 1));

@@ -20,6 +20,8 @@ import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Director
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotChecksum;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node whose log has a different entry than the others at the same index and term, for example because its disk was
  * restored from an old copy.
  */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class DivergedLogTest {
 
     private static final NodeId A = new NodeId("a");
@@ -61,9 +64,8 @@ final class DivergedLogTest {
 
             assertThat(group.whyStopped(A).orElseThrow())
                     .startsWith("this node has applied other log entries than the majority (b, c)");
-            TestGroup.awaitFromNow()
-                    .untilAsserted(() -> assertThat(group.node(B).checksum().latest())
-                            .isEqualTo(group.node(C).checksum().latest()));
+            await().untilAsserted(() -> assertThat(group.node(B).checksum().latest())
+                    .isEqualTo(group.node(C).checksum().latest()));
             group.stop(A);
             assertThatExceptionOfType(DataDirectoryException.class)
                     .isThrownBy(() -> start(group, A))
@@ -80,7 +82,7 @@ final class DivergedLogTest {
             start(group, B);
             makeLead(group, A);
             group.appendMany("two", 3);
-            await().atMost(TestGroup.TIMEOUT).until(() -> {
+            await().until(() -> {
                 tickAll();
                 return peerStatus(B).divergedNodes().getOrDefault(A, false);
             });
@@ -196,9 +198,9 @@ final class DivergedLogTest {
                         rosterHolder,
                         started.voterConfiguration(),
                         () -> started.status().committedIndex(),
-                        System::nanoTime,
                         started.checksum(),
-                        started::stopDiverged));
+                        started::stopDiverged,
+                        Time.system()));
     }
 
     private PeerStatusTracker peerStatus(NodeId node) {
@@ -211,7 +213,7 @@ final class DivergedLogTest {
     }
 
     private void tickUntilStopped(TestGroup group, NodeId bad) {
-        await().atMost(TestGroup.TIMEOUT).until(() -> {
+        await().until(() -> {
             tickAll();
             return group.whyStopped(bad).isPresent();
         });
@@ -222,7 +224,7 @@ final class DivergedLogTest {
     }
 
     private void awaitSameChecksums(TestGroup group) {
-        await().atMost(TestGroup.TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> {
+        await().pollInterval(Duration.ofMillis(50)).until(() -> {
             tickAll();
             List<LogChecksum> latest = group.members().stream()
                     .map(node -> group.node(node).checksum().latest())
@@ -238,7 +240,7 @@ final class DivergedLogTest {
     private static void makeLead(TestGroup group, NodeId wanted) {
         ClusterMember clusterMember =
                 group.rosterHolder().current().member(wanted).orElseThrow();
-        await().atMost(TestGroup.TIMEOUT).until(() -> {
+        await().until(() -> {
             NodeId leader = group.awaitLeader();
             if (!leader.equals(wanted)) {
                 group.node(leader).voterConfiguration().transferLeadership(clusterMember);

@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ final class FastFailureDetectorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration QUARTER = TIMEOUT.dividedBy(4);
 
-    private final CurrentLeader currentLeader = new CurrentLeader();
+    private final ManualTime time = new ManualTime();
+    private final CurrentLeader currentLeader = new CurrentLeader(time);
     private final List<Watch> watches = new ArrayList<>();
 
     private record Watch(Duration checkInterval, Duration maxSilence) {}
@@ -56,6 +58,18 @@ final class FastFailureDetectorTest {
         currentLeader.set(Optional.empty());
         assertThat(watches).isEmpty();
         currentLeader.set(Optional.of(B));
+
+        assertThat(watches).containsExactly(new Watch(TIMEOUT, TIMEOUT));
+    }
+
+    @Test
+    void leaderThatStaysHasTheFullTimeoutAgainAfterOneTimeout() {
+        FastFailureDetector loss = lossAt(A);
+        currentLeader.set(Optional.of(C));
+        loss.connectionClosed(C.toString());
+        watches.clear();
+
+        assertThat(time.advanceToNextTimer()).isEqualTo(TIMEOUT);
 
         assertThat(watches).containsExactly(new Watch(TIMEOUT, TIMEOUT));
     }
@@ -99,6 +113,7 @@ final class FastFailureDetectorTest {
                 currentLeader,
                 TIMEOUT,
                 (checkInterval, maxSilence) -> watches.add(new Watch(checkInterval, maxSilence)),
-                Runnable::run);
+                Runnable::run,
+                time);
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group that begins with an initial snapshot continues its log after it, on every node. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class InitialSnapshotTest {
 
     @TempDir

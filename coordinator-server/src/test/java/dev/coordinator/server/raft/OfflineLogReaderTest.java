@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.replication.LogReplayer;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reading the log of a stopped node, for its last voters. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class OfflineLogReaderTest {
 
     private static final NodeId A = new NodeId("a");
@@ -33,8 +36,7 @@ final class OfflineLogReaderTest {
             NodeId leader = group.awaitLeader();
             NodeId removed = leader.equals(C) ? B : C;
             NodeId other = leader.equals(A) ? (removed.equals(B) ? C : B) : A;
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.node(removed).status().lastLogIndex() > 0);
+            await().until(() -> group.node(removed).status().lastLogIndex() > 0);
             group.stop(removed);
             assertThat(last(group, removed).voters())
                     .isEqualTo(Map.of(A, StorageId.FIRST, B, StorageId.FIRST, C, StorageId.FIRST));
@@ -62,6 +64,6 @@ final class OfflineLogReaderTest {
     private static Optional<String> outcome(VoterConfiguration voterConfiguration, ClusterMember clusterMember) {
         CompletableFuture<Optional<String>> done = new CompletableFuture<>();
         voterConfiguration.removeVoter(clusterMember, done::complete);
-        return done.orTimeout(30, TimeUnit.SECONDS).join();
+        return done.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

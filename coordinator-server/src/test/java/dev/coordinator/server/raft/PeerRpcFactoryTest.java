@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -11,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.raft.transport.PeerClient;
@@ -21,6 +23,7 @@ import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.raft.transport.RecordingReplyCallback;
+import dev.coordinator.testing.ManualTime;
 import java.io.DataOutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -43,10 +47,11 @@ final class PeerRpcFactoryTest {
     private static final PingRequest PING =
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
+    private final ManualTime time = new ManualTime();
     private final HostPort there = TestGroup.freeAddress();
     private final PeerServer server =
-            new PeerServer(PeerAddressResolver.endpoint(there), Optional.empty(), PeerHostVerifier.ANY, () -> {});
-    private final PeerClient client = new PeerClient();
+            new PeerServer(PeerAddressResolver.endpoint(there), Optional.empty(), PeerHostVerifier.ANY, () -> {}, time);
+    private final PeerClient client = new PeerClient(time);
 
     @BeforeAll
     static void prepare() {
@@ -76,7 +81,8 @@ final class PeerRpcFactoryTest {
             sequence.askNext(); // While callbacks also send, on another thread.
         }
 
-        assertThat(sequence.allAnswered.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(sequence.allAnswered.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(arrived).hasSize(2 * rounds).isSorted();
     }
 
@@ -114,7 +120,7 @@ final class PeerRpcFactoryTest {
     }
 
     private static void assertClosed(Socket socket) throws Exception {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
 
@@ -130,29 +136,38 @@ final class PeerRpcFactoryTest {
 
     @Test
     void peerThatDropsConnectionsDoesNotDelayACandidate() throws Exception {
-        try (UnresponsivePort hole = new UnresponsivePort()) {
-            List<Duration> rounds = new ArrayList<>();
-
-            for (int round = 0; round < 5; round++) {
-                long before = System.nanoTime();
-                assertThatExceptionOfType(RemotingException.class)
-                        .isThrownBy(() ->
-                                client.invokeSync(PeerAddressResolver.endpoint(hole.address()), PING, null, 1000));
-                assertThat(client.checkConnection(PeerAddressResolver.endpoint(hole.address()), true))
-                        .isFalse();
-                rounds.add(Duration.ofNanos(System.nanoTime() - before));
+        Endpoint peer = PeerAddressResolver.endpoint(there);
+        CompletableFuture<Void> attemptEnds = new CompletableFuture<>();
+        client.resolveAddressesWith(address -> {
+            if (Thread.currentThread().getName().startsWith("raft-dial")) {
+                attemptEnds.join();
             }
+            return Optional.of(address);
+        });
+        try {
+            for (int round = 0; round < 5; round++) {
+                Future<Duration> waited = CompletableFuture.supplyAsync(time::advanceToNextTimer);
 
-            // The machine may pause in some.
-            assertThat(rounds).filteredOn(round -> round.toMillis() < 400).hasSizeGreaterThanOrEqualTo(3);
+                assertThatExceptionOfType(RemotingException.class)
+                        .isThrownBy(() -> client.invokeSync(peer, PING, null, 1000));
+
+                assertThat(waited.get()).hasMillis(50);
+                assertThat(client.checkConnection(peer, true)).isFalse();
+            }
+        } finally {
+            attemptEnds.complete(null);
         }
     }
 
     private Object ask(Object request) throws Exception {
         CompletableFuture<Object> answer = new CompletableFuture<>();
         client.invokeAsync(
-                PeerAddressResolver.endpoint(there), request, null, new RecordingReplyCallback(answer), 20_000);
-        return answer.get(20, TimeUnit.SECONDS);
+                PeerAddressResolver.endpoint(there),
+                request,
+                null,
+                new RecordingReplyCallback(answer),
+                PATIENCE.toMillis());
+        return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Starts a server with this handler, and connects to it. */
@@ -169,7 +184,7 @@ final class PeerRpcFactoryTest {
             }
         });
         server.init(null);
-        client.connect(PeerAddressResolver.endpoint(there)).get(20, TimeUnit.SECONDS);
+        client.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(client.checkConnection(PeerAddressResolver.endpoint(there))).isTrue();
     }
 
@@ -205,7 +220,7 @@ final class PeerRpcFactoryTest {
                 allAnswered.countDown();
             };
             try {
-                client.invokeAsync(PeerAddressResolver.endpoint(there), request, null, callback, 20_000);
+                client.invokeAsync(PeerAddressResolver.endpoint(there), request, null, callback, PATIENCE.toMillis());
             } catch (RemotingException notSent) {
                 throw new IllegalStateException(notSent);
             }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -24,11 +25,11 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ final class PeerTlsTest {
     @TempDir
     Path folder;
 
+    private final ManualTime time = new ManualTime();
     private final TestAuthority authority = new TestAuthority("An authority");
     private final List<Runnable> opened = new ArrayList<>();
     private final List<PeerServer> servers = new ArrayList<>();
@@ -91,7 +93,8 @@ final class PeerTlsTest {
 
     @Test
     void connectionThatClosesWithoutAByteIsNotReported() throws Exception {
-        PeerTls server = PeerTls.forServer(tls(authority.node("n1"), "n1"), any -> true, refused::incrementAndGet);
+        PeerTls server =
+                PeerTls.forServer(tls(authority.node("n1"), "n1"), any -> true, refused::incrementAndGet, time);
         EmbeddedChannel silent = new EmbeddedChannel();
         server.addTo(silent.pipeline());
         silent.pipeline().firstContext().close().sync();
@@ -238,13 +241,13 @@ final class PeerTlsTest {
     }
 
     private void assertReached(PeerClient client, HostPort there) throws Exception {
-        client.connect(PeerAddressResolver.endpoint(there)).get(20, TimeUnit.SECONDS);
+        client.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(client.checkConnection(PeerAddressResolver.endpoint(there))).isTrue();
         assertThat(ask(client, there)).isInstanceOf(PeerRpcResponse.class);
     }
 
     private void assertNotReached(PeerClient client, HostPort there) throws Exception {
-        client.connect(PeerAddressResolver.endpoint(there)).get(20, TimeUnit.SECONDS);
+        client.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         await().until(() -> !client.checkConnection(PeerAddressResolver.endpoint(there)));
         assertRejected(client, there);
     }
@@ -257,16 +260,20 @@ final class PeerTlsTest {
         CompletableFuture<Object> answer = new CompletableFuture<>();
         PeerRpcRequest request = new PeerRpcRequest(CLUSTER, new byte[] {1});
         client.invokeAsync(
-                PeerAddressResolver.endpoint(there), request, null, new RecordingReplyCallback(answer), 5_000);
+                PeerAddressResolver.endpoint(there),
+                request,
+                null,
+                new RecordingReplyCallback(answer),
+                PATIENCE.toMillis());
         try {
-            return answer.get(20, TimeUnit.SECONDS);
+            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             throw (Exception) failed.getCause();
         }
     }
 
     private PeerClient client(Optional<ListenerTls> tls) {
-        PeerClient client = new PeerClient();
+        PeerClient client = new PeerClient(time);
         tls.ifPresent(client::enableTls);
         opened.add(client::shutdown);
         return client;
@@ -278,7 +285,8 @@ final class PeerTlsTest {
                 PeerAddressResolver.endpoint(address),
                 tls,
                 new PeerHostVerifier(() -> hosts, lost::get),
-                refused::incrementAndGet);
+                refused::incrementAndGet,
+                time);
         server.registerProcessor(new PeerRequestProcessor(
                 CLUSTER,
                 () -> new NodeInfo(new NodeId("n1"), StorageId.FIRST, 0, false),
@@ -319,6 +327,6 @@ final class PeerTlsTest {
                         Optional.of(new ConfiguredFile("raft.tls.ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         role),
-                InstantSource.system());
+                time);
     }
 }

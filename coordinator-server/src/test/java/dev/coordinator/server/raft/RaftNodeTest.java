@@ -8,6 +8,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replication among three nodes: every node applies the same entries in the same order. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class RaftNodeTest {
 
     private static final long NO_SNAPSHOT = 1_000_000;
@@ -60,7 +62,7 @@ final class RaftNodeTest {
             group.appendMany("e", 3);
 
             NodeId follower = group.someFollower();
-            await().atMost(TestGroup.TIMEOUT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 LogStatus leads = group.node(leader).status();
                 LogStatus follows = group.node(follower).status();
                 assertThat(leads.role()).isEqualTo(LogStatus.RaftRole.LEADER);
@@ -87,8 +89,7 @@ final class RaftNodeTest {
 
             for (NodeId node : List.of(group.awaitLeader(), group.someFollower())) {
                 // The two others may have committed the entries.
-                TestGroup.awaitFromNow()
-                        .until(() -> group.node(node).logWrites().count() > 0);
+                await().until(() -> group.node(node).logWrites().count() > 0);
                 WriteLatency writes = group.node(node).logWrites();
                 assertThat(writes.median()).isPositive().isLessThanOrEqualTo(writes.p99());
                 assertThat(writes.p99()).isLessThanOrEqualTo(writes.max());
@@ -145,12 +146,10 @@ final class RaftNodeTest {
 
             group.stop(old);
 
-            await().atMost(TestGroup.TIMEOUT)
-                    .pollInterval(Duration.ofMillis(50))
-                    .until(() -> {
-                        others.forEach(RaftNode::tick);
-                        return others.stream().anyMatch(node -> node.status().role() == LogStatus.RaftRole.LEADER);
-                    });
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
+                others.forEach(RaftNode::tick);
+                return others.stream().anyMatch(node -> node.status().role() == LogStatus.RaftRole.LEADER);
+            });
         }
     }
 
@@ -265,11 +264,10 @@ final class RaftNodeTest {
             TestAppend after = group.append(leader, term, "after");
 
             // The third node may never learn that the entry was committed, because the two that knew have stopped.
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.members().stream()
-                                    .filter(node -> stoppedByPoison(group, node))
-                                    .count()
-                            >= 2);
+            await().until(() -> group.members().stream()
+                            .filter(node -> stoppedByPoison(group, node))
+                            .count()
+                    >= 2);
             assertThat(after.outcome()).isIn("OUTCOME_UNKNOWN", "NOT_LEADER");
             group.awaitEverywhere(entries);
             assertThat(stoppedByPoison(group, leader)).isTrue();
@@ -288,8 +286,7 @@ final class RaftNodeTest {
             group.awaitEverywhere(group.appendMany("e", 10));
             group.stopAll();
         }
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(threadsOfNodes(before)).isEmpty());
+        await().untilAsserted(() -> assertThat(threadsOfNodes(before)).isEmpty());
     }
 
     /**
@@ -308,7 +305,7 @@ final class RaftNodeTest {
     private static void makeLead(TestGroup group, NodeId wanted) {
         ClusterMember clusterMember =
                 group.rosterHolder().current().member(wanted).orElseThrow();
-        await().atMost(TestGroup.TIMEOUT).until(() -> {
+        await().until(() -> {
             NodeId leader = group.awaitLeader();
             if (!leader.equals(wanted)) {
                 group.node(leader).voterConfiguration().transferLeadership(clusterMember);

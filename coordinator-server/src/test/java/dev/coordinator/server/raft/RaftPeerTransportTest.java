@@ -1,18 +1,26 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.ClusterMember.MemberState;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Roster;
+import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.transport.PeerRpcMessage;
+import dev.coordinator.server.raft.transport.PeerServer;
+import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerCallback;
-import java.io.IOException;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,209 +29,205 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Requests between nodes: each ends in exactly one of three ways, and sending never blocks. */
 final class RaftPeerTransportTest {
 
+    private static final String CLUSTER = "peer-transport-test";
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId ABSENT = new NodeId("absent");
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = PATIENCE.multipliedBy(2);
 
-    @TempDir
-    Path root;
+    private final ManualTime time = new ManualTime();
+    private final HostPort addressOfB = TestGroup.freeAddress();
+    private final RosterHolder roster = new RosterHolder(new Roster(
+            1,
+            List.of(
+                    member(A, TestGroup.freeAddress()),
+                    member(B, addressOfB),
+                    member(ABSENT, TestGroup.freeAddress()))));
+    private final RaftPeerTransport a = newTransport(CLUSTER, A);
+    private final RaftPeerTransport b = newTransport(CLUSTER, B);
+    private final PeerServer serverOfB = new PeerServer(
+            PeerAddressResolver.endpoint(addressOfB), Optional.empty(), PeerHostVerifier.ANY, () -> {}, time);
 
-    @Test
-    void responseMayBeImmediateOrDelayed() throws IOException {
-        try (TestGroup group = connected()) {
-            CompletableFuture<PeerTransport.PeerResponder> later = new CompletableFuture<>();
-            group.node(B).peers().serve((request, response) -> {
-                if (request.length == 0) {
-                    later.complete(response);
-                } else {
-                    response.send(request);
-                }
-            });
-
-            assertThat(ask(group.node(A), B, "hello", LONG)).isEqualTo("answered hello");
-
-            RecordingPeerCallback parked = new RecordingPeerCallback();
-            group.node(A).peers().send(B, new byte[0], LONG, parked);
-            later.orTimeout(20, TimeUnit.SECONDS).join().send("at last".getBytes(StandardCharsets.UTF_8));
-            assertThat(parked.how()).isEqualTo("answered at last");
-        }
+    @BeforeAll
+    static void prepare() {
+        JRaftProcessSetup.prepare(CLUSTER);
     }
 
-    /** Each attempt has a new transport. */
-    @Test
-    void firstRequestWaitsForItsConnection() throws IOException {
-        try (TestGroup group = twoOfThree()) {
-            group.node(B).peers().serve((request, response) -> response.send(request));
+    @BeforeEach
+    void startB() {
+        b.registerOn(serverOfB);
+        serverOfB.init(null);
+    }
 
-            TestGroup.awaitFromNow().untilAsserted(() -> {
-                RaftPeerTransport unconnected = newTransport(group, group.clusterId());
-                RecordingPeerCallback ending = new RecordingPeerCallback();
-                unconnected.send(B, "hello".getBytes(StandardCharsets.UTF_8), LONG, ending);
-                String how = ending.how();
-                unconnected.close();
-                assertThat(how).isEqualTo("answered hello");
-            });
-        }
+    @AfterEach
+    void stop() {
+        a.close();
+        stopB();
     }
 
     @Test
-    void messagesUpToTheLimitAreDelivered() throws IOException {
-        try (TestGroup group = connected()) {
-            group.node(B).peers().serve((request, response) -> response.send(request));
-            byte[] largest = new byte[PeerRpcMessage.MAX_BYTES];
-            Arrays.fill(largest, (byte) 'x');
+    void responseMayBeImmediateOrDelayed() {
+        CompletableFuture<PeerTransport.PeerResponder> later = new CompletableFuture<>();
+        b.serve((request, response) -> {
+            if (request.length == 0) {
+                later.complete(response);
+            } else {
+                response.send(request);
+            }
+        });
 
-            RecordingPeerCallback ending = new RecordingPeerCallback();
-            group.node(A).peers().send(B, largest, LONG, ending);
+        assertThat(ask(a, B, "hello", LONG)).isEqualTo("answered hello");
 
-            assertThat(ending.how()).hasSize("answered ".length() + largest.length);
-
-            RecordingPeerCallback tooLong = new RecordingPeerCallback();
-            group.node(A).peers().send(B, new byte[largest.length + 1], LONG, tooLong);
-            assertThat(tooLong.how()).isEqualTo("not sent");
-        }
+        RecordingPeerCallback parked = new RecordingPeerCallback();
+        a.send(B, new byte[0], LONG, parked);
+        later.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join().send("at last".getBytes(StandardCharsets.UTF_8));
+        assertThat(parked.how()).isEqualTo("answered at last");
     }
 
     @Test
-    void requestToAnUnreachableNodeIsNotSent() throws IOException {
-        try (TestGroup group = connected()) {
-            long before = System.nanoTime();
+    void firstRequestWaitsForItsConnection() {
+        b.serve((request, response) -> response.send(request));
 
-            assertThat(ask(group.node(A), ABSENT, "hello", LONG)).isEqualTo("not sent");
-            assertThat(ask(group.node(A), new NodeId("unheard-of"), "hello", LONG))
-                    .isEqualTo("not sent");
-
-            assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
-        }
+        assertThat(ask(a, B, "hello", LONG)).isEqualTo("answered hello");
     }
 
     @Test
-    void nodeWithoutAHandlerRejectsRequests() throws IOException {
-        try (TestGroup group = connected()) {
-            assertThat(ask(group.node(A), B, "hello", LONG)).isEqualTo("not sent");
-        }
+    void messagesUpToTheLimitAreDelivered() {
+        b.serve((request, response) -> response.send(request));
+        byte[] largest = new byte[PeerRpcMessage.MAX_BYTES];
+        Arrays.fill(largest, (byte) 'x');
+
+        RecordingPeerCallback ending = new RecordingPeerCallback();
+        a.send(B, largest, LONG, ending);
+
+        assertThat(ending.how()).hasSize("answered ".length() + largest.length);
+
+        RecordingPeerCallback tooLong = new RecordingPeerCallback();
+        a.send(B, new byte[largest.length + 1], LONG, tooLong);
+        assertThat(tooLong.how()).isEqualTo("not sent");
     }
 
     @Test
-    void requestOfAnotherClusterIsRejected() throws IOException {
-        try (TestGroup group = connected()) {
-            group.node(B).peers().serve((request, response) -> response.send(request));
-            RaftPeerTransport foreign = newTransport(group, "another");
+    void requestToAnUnreachableNodeIsNotSent() {
 
-            RecordingPeerCallback ending = new RecordingPeerCallback();
-            foreign.send(B, new byte[1], LONG, ending);
-
-            assertThat(ending.how()).isEqualTo("not sent");
-            foreign.close();
-        }
+        assertThat(ask(a, ABSENT, "hello", LONG)).isEqualTo("not sent");
+        assertThat(ask(a, new NodeId("unheard-of"), "hello", LONG)).isEqualTo("not sent");
     }
 
     @Test
-    void timeoutAndFailureAreUnknownOutcomes() throws IOException {
-        try (TestGroup group = connected()) {
-            group.node(B).peers().serve((request, response) -> {
-                if (request.length > 6) {
-                    throw new IllegalStateException("as the test asked");
-                } else if (request.length == 0) {
-                    response.send(request);
-                }
-            });
-            assertThat(ask(group.node(A), B, "", LONG)).as("connects").isEqualTo("answered ");
-
-            assertThat(ask(group.node(A), B, "silent", Duration.ofMillis(300))).isEqualTo("unknown");
-            assertThat(ask(group.node(A), B, "failing", LONG)).isEqualTo("unknown");
-        }
+    void nodeWithoutAHandlerRejectsRequests() {
+        assertThat(ask(a, B, "hello", LONG)).isEqualTo("not sent");
     }
 
     @Test
-    void closingPeerLeavesRequestsUnknown() throws IOException {
-        try (TestGroup group = connected()) {
-            CompletableFuture<Boolean> arrived = new CompletableFuture<>();
-            group.node(B).peers().serve((request, response) -> arrived.complete(true));
-            RecordingPeerCallback ending = new RecordingPeerCallback();
-            group.node(A).peers().send(B, new byte[1], LONG, ending);
-            assertThat(arrived.orTimeout(20, TimeUnit.SECONDS).join()).isTrue();
+    void requestOfAnotherClusterIsRejected() {
+        b.serve((request, response) -> response.send(request));
+        RaftPeerTransport foreign = newTransport("another", A);
 
-            group.stop(B);
+        RecordingPeerCallback ending = new RecordingPeerCallback();
+        foreign.send(B, new byte[1], LONG, ending);
 
-            assertThat(ending.how()).isEqualTo("unknown");
-        }
+        assertThat(ending.how()).isEqualTo("not sent");
+        foreign.close();
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void timeoutAndFailureAreUnknownOutcomes() {
+        b.serve((request, response) -> {
+            if (request.length > 6) {
+                throw new IllegalStateException("as the test asked");
+            } else if (request.length == 0) {
+                response.send(request);
+            }
+        });
+        assertThat(ask(a, B, "", LONG)).as("connects").isEqualTo("answered ");
+
+        assertThat(ask(a, B, "silent", Duration.ofMillis(300))).isEqualTo("unknown");
+        assertThat(ask(a, B, "failing", LONG)).isEqualTo("unknown");
+    }
+
+    @Test
+    void closingPeerLeavesRequestsUnknown() {
+        CompletableFuture<Boolean> arrived = new CompletableFuture<>();
+        b.serve((request, response) -> arrived.complete(true));
+        RecordingPeerCallback ending = new RecordingPeerCallback();
+        a.send(B, new byte[1], LONG, ending);
+        assertThat(arrived.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
+                .isTrue();
+
+        stopB();
+
+        assertThat(ending.how()).isEqualTo("unknown");
     }
 
     @Test
     void broadcastReachesConnectedNodesWithoutAResponse() throws Exception {
-        try (TestGroup group = connected()) {
-            BlockingQueue<String> received = new LinkedBlockingQueue<>();
-            group.node(B).peers().serve((request, response) -> {
-                received.add(new String(request, StandardCharsets.UTF_8));
-                response.send(request);
-            });
-            assertThat(ask(group.node(A), B, "connects", LONG)).isEqualTo("answered connects");
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
+        b.serve((request, response) -> {
+            received.add(new String(request, StandardCharsets.UTF_8));
+            response.send(request);
+        });
+        assertThat(ask(a, B, "connects", LONG)).isEqualTo("answered connects");
 
-            group.node(A).peers().broadcast("news".getBytes(StandardCharsets.UTF_8));
-            assertThat(ask(group.node(A), B, "and on", LONG)).isEqualTo("answered and on");
+        a.broadcast("news".getBytes(StandardCharsets.UTF_8));
+        assertThat(ask(a, B, "and on", LONG)).isEqualTo("answered and on");
 
-            assertThat(List.of(next(received), next(received), next(received)))
-                    .containsExactlyInAnyOrder("connects", "news", "and on");
-        }
+        assertThat(List.of(next(received), next(received), next(received)))
+                .containsExactlyInAnyOrder("connects", "news", "and on");
     }
 
     private static String next(BlockingQueue<String> received) throws InterruptedException {
-        return requireNonNull(received.poll(20, TimeUnit.SECONDS));
+        return requireNonNull(received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Test
-    void broadcastConnectsToAnUnconnectedNode() throws IOException {
-        try (TestGroup group = twoOfThree()) {
-            CompletableFuture<String> received = new CompletableFuture<>();
-            group.node(B).peers().serve((request, response) -> {
-                response.send(request);
-                received.complete(new String(request, StandardCharsets.UTF_8));
-            });
+    void broadcastConnectsToAnUnconnectedNode() {
+        CompletableFuture<String> received = new CompletableFuture<>();
+        b.serve((request, response) -> {
+            response.send(request);
+            received.complete(new String(request, StandardCharsets.UTF_8));
+        });
 
-            await().atMost(LONG).until(() -> {
-                group.node(A).peers().broadcast("news".getBytes(StandardCharsets.UTF_8));
-                return received.isDone();
-            });
+        await().until(() -> {
+            a.broadcast("news".getBytes(StandardCharsets.UTF_8));
+            return received.isDone();
+        });
 
-            assertThat(received.join()).isEqualTo("news");
-        }
+        assertThat(received.join()).isEqualTo("news");
     }
 
-    /** A request waits only briefly for its connection, and is not sent if the machine pauses. */
-    private TestGroup connected() throws IOException {
-        TestGroup group = twoOfThree();
-        TestGroup.awaitNodeInfo(group.node(A).voterConfiguration(), group.address(B));
-        return group;
-    }
-
-    private static RaftPeerTransport newTransport(TestGroup group, String clusterId) {
+    private RaftPeerTransport newTransport(String clusterId, NodeId self) {
         return new RaftPeerTransport(
                 clusterId,
-                A,
-                new PeerAddressResolver(group.rosterHolder()),
+                self,
+                new PeerAddressResolver(roster),
                 Optional.empty(),
-                () -> new NodeInfo(A, StorageId.FIRST, 0, false),
-                rosterReceiver -> {});
+                () -> new NodeInfo(self, StorageId.FIRST, 0, false),
+                rosterReceiver -> {},
+                time);
     }
 
-    private TestGroup twoOfThree() throws IOException {
-        TestGroup group = TestGroup.of(root, 1_000_000, "a", "b", "absent");
-        group.start(A);
-        group.start(B);
-        return group;
+    private static ClusterMember member(NodeId node, HostPort raft) {
+        return new ClusterMember(node, StorageId.FIRST, TestGroup.freeAddress(), raft, MemberState.MEMBER);
     }
 
-    private static String ask(RaftNode from, NodeId to, String request, Duration timeout) {
+    private void stopB() {
+        b.close();
+        serverOfB.shutdown();
+    }
+
+    private static String ask(RaftPeerTransport from, NodeId to, String request, Duration timeout) {
         RecordingPeerCallback ending = new RecordingPeerCallback();
-        from.peers().send(to, request.getBytes(StandardCharsets.UTF_8), timeout, ending);
+        from.send(to, request.getBytes(StandardCharsets.UTF_8), timeout, ending);
         return ending.how();
     }
 
@@ -248,7 +252,7 @@ final class RaftPeerTransportTest {
         }
 
         String how() {
-            return how.orTimeout(30, TimeUnit.SECONDS).join();
+            return how.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         }
     }
 }

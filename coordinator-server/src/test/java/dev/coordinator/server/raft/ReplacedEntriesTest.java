@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +36,17 @@ final class ReplacedEntriesTest {
     Path root;
 
     private final List<String> faults = new ArrayList<>();
-    private long nowNanos;
+    private final ManualTime time = new ManualTime();
 
     @SuppressWarnings("NullAway.Init")
     private TimedLogStorage log;
+
+    /** JRaft keeps the first options that a process uses, so those of a node must be there before. */
+    @BeforeAll
+    static void prepareStorage(@TempDir Path nativeLibraries) throws IOException {
+        JRaftProcessSetup.prepare("group");
+        JRaftProcessSetup.prepareStorage(nativeLibraries);
+    }
 
     @BeforeEach
     void openWithFiveEntries() {
@@ -46,12 +55,12 @@ final class ReplacedEntriesTest {
     }
 
     private void open() {
-        JRaftProcessSetup.prepare("group");
         log = new TimedLogStorage(
                 root.toString(),
                 new RaftOptions(),
-                new WriteLatencyWindow(() -> nowNanos, LogMetrics.NONE),
-                new FatalErrorLatch((why, cause) -> faults.add(why)));
+                new WriteLatencyWindow(LogMetrics.NONE, time),
+                new FatalErrorLatch((why, cause) -> faults.add(why)),
+                time);
         LogStorageOptions options = new LogStorageOptions();
         options.setGroupId("group");
         options.setConfigurationManager(new ConfigurationManager());
@@ -116,7 +125,7 @@ final class ReplacedEntriesTest {
         append(1, 6, 6);
         assertThat(log.getEntry(1)).isNotNull();
 
-        nowNanos += TimedLogStorage.COMPACTION_DELAY.toNanos();
+        time.advance(TimedLogStorage.COMPACTION_DELAY);
         append(1, 7, 7);
 
         assertThat(log.getEntry(3)).isNull();

@@ -13,6 +13,9 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.raft.JRaftStateMachineAdapter.SnapshotTrigger;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +33,7 @@ final class SnapshotMetricsTest {
     @TempDir
     Path folder;
 
+    private final ManualTime time = new ManualTime();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final List<Status> ended = new ArrayList<>();
     private final RecordingStateMachine recordingStateMachine = new RecordingStateMachine();
@@ -38,10 +42,11 @@ final class SnapshotMetricsTest {
             new PeerId("a", 1),
             recordingStateMachine,
             fatalErrorLatch,
-            new CurrentLeader(),
+            new CurrentLeader(time),
             Runnable::run,
             new SnapshotTrigger(1_000, () -> {}),
-            new RecordingLogMetrics());
+            new RecordingLogMetrics(),
+            time);
 
     @Test
     void writtenSnapshotIsReportedWithItsSizeAndAge() throws IOException {
@@ -69,6 +74,7 @@ final class SnapshotMetricsTest {
 
     /** As on a disk without room for another folder; the log has its space already. */
     @Test
+    @FullTier("runs Raft nodes, with JRaft's timers")
     void snapshotWithoutAFolderIsCountedAndTheNodeContinues() throws IOException {
         NodeId alone = new NodeId("alone");
         try (TestGroup group = TestGroup.of(folder, 100, alone.value());
@@ -77,9 +83,9 @@ final class SnapshotMetricsTest {
                         group.rosterHolder(),
                         recordingStateMachine,
                         new RecordingLogMetrics(),
-                        (why, cause) -> events.add("stopped: " + why))) {
-            Term term = await().atMost(TestGroup.TIMEOUT)
-                    .until(recordingStateMachine::leading, Optional::isPresent)
+                        (why, cause) -> events.add("stopped: " + why),
+                        Time.system())) {
+            Term term = await().until(recordingStateMachine::leading, Optional::isPresent)
                     .orElseThrow();
             Path snapshots = group.folder(alone).resolve("snapshot");
             Files.delete(snapshots);
@@ -89,7 +95,7 @@ final class SnapshotMetricsTest {
                 assertThat(append(node, term)).isEqualTo("applied");
             }
 
-            await().atMost(TestGroup.TIMEOUT).until(() -> events.contains("failed"));
+            await().until(() -> events.contains("failed"));
             assertThat(append(node, term)).isEqualTo("applied");
             assertThat(events).noneMatch(each -> each.startsWith("stopped"));
         }

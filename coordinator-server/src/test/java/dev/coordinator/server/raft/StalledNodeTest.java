@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of a real Raft group whose apply thread or disk is blocked. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class StalledNodeTest {
 
     @TempDir
@@ -41,8 +44,7 @@ final class StalledNodeTest {
 
             group.stateMachine(sick).unblock();
             group.awaitEverywhere(List.of("blocking", "after"));
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> !group.node(sick).status().stalled());
+            await().until(() -> !group.node(sick).status().stalled());
             assertThat(group.whyStopped(sick)).isEmpty();
         }
     }
@@ -58,7 +60,7 @@ final class StalledNodeTest {
                     .voterConfiguration()
                     .removeVoter(group.rosterHolder().current().member(removed).orElseThrow(), refused -> {});
 
-            await().atMost(TestGroup.TIMEOUT).until(() -> group.whyStopped(sick).isPresent());
+            await().until(() -> group.whyStopped(sick).isPresent());
 
             assertThat(group.whyStopped(sick)).contains("the leader is stalled (apply) and could not hand over");
         }
@@ -76,8 +78,7 @@ final class StalledNodeTest {
                     .orElseThrow();
             List<String> eventsBefore = group.stateMachine(sick).events();
             block(group, sick);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.node(sick).status().stalled());
+            await().until(() -> group.node(sick).status().stalled());
 
             if (isElection) {
                 group.stopAbruptly(leader);
@@ -105,15 +106,13 @@ final class StalledNodeTest {
                     .orElseThrow();
             group.stateMachine(sick).slowDown(Duration.ofMillis(200));
             group.appendMany("entry", 400);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.node(sick).status().stalled());
+            await().until(() -> group.node(sick).status().stalled());
 
             group.stopAbruptly(leader);
 
             assertThat(awaitLeaderOtherThan(group, leader)).isNotEqualTo(sick);
             group.stateMachine(sick).slowDown(Duration.ZERO);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> !group.node(sick).status().stalled());
+            await().until(() -> !group.node(sick).status().stalled());
         }
     }
 
@@ -145,7 +144,7 @@ final class StalledNodeTest {
                 assertThat(awaitLeaderOtherThan(group, sick)).isNotEqualTo(sick);
             } finally {
                 diskWorks.countDown();
-                request.join(TestGroup.TIMEOUT.toMillis());
+                request.join(PATIENCE.toMillis());
             }
         }
     }
@@ -173,8 +172,7 @@ final class StalledNodeTest {
     }
 
     private static NodeId awaitLeaderOtherThan(TestGroup group, NodeId former) {
-        return await().atMost(TestGroup.TIMEOUT)
-                .until(
+        return await().until(
                         () -> group.members().stream()
                                 .filter(node -> !node.equals(former)
                                         && group.stateMachine(node).leading().isPresent())

@@ -1,5 +1,7 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,6 @@ final class TestAppend implements Proposal {
     }
 
     String outcome() {
-        return end.orTimeout(20, TimeUnit.SECONDS).join();
+        return end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

@@ -19,6 +19,7 @@ import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.core.ConditionFactory;
 
 /**
  * Nodes of one Raft group in this process, on loopback. Elections are fast, but a leader that {@link #awaitLeader} has
@@ -42,12 +42,11 @@ import org.awaitility.core.ConditionFactory;
  */
 final class TestGroup implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final Duration TOLERATED_PAUSE = Duration.ofSeconds(5);
 
     private final String clusterId = UUID.randomUUID().toString();
+    private final Time time = new UnpausedTime();
     private final Path root;
     private final long snapshotEntries;
     private final Map<NodeId, HostPort> members = new LinkedHashMap<>();
@@ -131,7 +130,8 @@ final class TestGroup implements AutoCloseable {
                 rosterHolder,
                 recordingStateMachine,
                 LogMetrics.NONE,
-                (why, cause) -> stopped.putIfAbsent(node, why));
+                (why, cause) -> stopped.putIfAbsent(node, why),
+                time);
         recordingStateMachines.put(node, recordingStateMachine);
         running.put(node, started);
         return started;
@@ -240,9 +240,7 @@ final class TestGroup implements AutoCloseable {
 
     /** The only running node that leads according to its state machine, once all running nodes follow it. */
     NodeId awaitLeader() {
-        NodeId leader = await().atMost(TIMEOUT)
-                .until(this::agreedLeader, Optional::isPresent)
-                .orElseThrow();
+        NodeId leader = await().until(this::agreedLeader, Optional::isPresent).orElseThrow();
         running.keySet().forEach(node -> tolerateSilence(node, TOLERATED_PAUSE));
         return leader;
     }
@@ -307,7 +305,7 @@ final class TestGroup implements AutoCloseable {
         List<String> entries = appendMany(prefix, count);
         entries.addAll(appendMany(prefix + "due", 1));
         AtomicInteger polls = new AtomicInteger();
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
             boolean isTaken = SnapshotMetadata.latestIndex(folder(node).resolve("snapshot")) > before;
             if (!isTaken && polls.incrementAndGet() % 10 == 0) {
                 entries.addAll(appendMany(prefix + "overdue" + polls + "-", 1));
@@ -319,8 +317,7 @@ final class TestGroup implements AutoCloseable {
 
     /** Asks until there is an answer: a request waits only briefly for its connection. */
     static NodeInfo awaitNodeInfo(VoterConfiguration asking, HostPort address) {
-        return awaitFromNow()
-                .until(
+        return await().until(
                         () -> {
                             CompletableFuture<Optional<NodeInfo>> answer = new CompletableFuture<>();
                             asking.requestNodeInfo(address, answer::complete);
@@ -330,15 +327,9 @@ final class TestGroup implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** For a condition that usually holds already. */
-    static ConditionFactory awaitFromNow() {
-        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO);
-    }
-
     void awaitEverywhere(List<String> entries) {
         running.keySet()
-                .forEach(node -> await().atMost(TIMEOUT)
-                        .untilAsserted(
+                .forEach(node -> await().untilAsserted(
                                 () -> assertThat(stateMachine(node).entries()).isEqualTo(entries)));
     }
 

@@ -10,8 +10,9 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Raft group of three nodes that authenticate each other by certificates. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class TlsGroupTest {
 
     @TempDir
@@ -83,10 +85,8 @@ final class TlsGroupTest {
             group.start(node);
         }
 
-        await().atMost(TestGroup.TIMEOUT)
-                .until(() -> Stream.of("a", "b")
-                        .anyMatch(node ->
-                                group.stateMachine(new NodeId(node)).leading().isPresent()));
+        await().until(() -> Stream.of("a", "b")
+                .anyMatch(node -> group.stateMachine(new NodeId(node)).leading().isPresent()));
 
         assertThat(group.node(foreign).status().leader()).isEmpty();
         assertThat(group.stateMachine(foreign).entries()).isEmpty();
@@ -101,6 +101,6 @@ final class TlsGroupTest {
                         Optional.of(new ConfiguredFile("raft.tls.ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         Optional.of(CertificateRoles.RAFT_PEER)),
-                InstantSource.system());
+                Time.system());
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +16,7 @@ import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of voters, one at a time: node names are stable while addresses and data directories change. */
+@FullTier("runs Raft nodes, with JRaft's timers")
 final class VoterConfigurationTest {
 
     private static final NodeId C = new NodeId("c");
@@ -49,10 +52,8 @@ final class VoterConfigurationTest {
             assertThat(group.node(D).isAwaitingJoin()).isTrue();
 
             // An attempt waits only 50 ms for the connection.
-            TestGroup.awaitFromNow()
-                    .untilAsserted(() -> assertThat(
-                                    outcome(done -> leader(group).addVoter(fourth, done)))
-                            .isEmpty());
+            await().untilAsserted(() -> assertThat(outcome(done -> leader(group).addVoter(fourth, done)))
+                    .isEmpty());
 
             assertThat(voters(group).storageIds())
                     .containsEntry(D, fourth.storageId())
@@ -82,9 +83,8 @@ final class VoterConfigurationTest {
             group.start(D, new RosterHolder(new Roster(0, List.of(fourth))));
 
             TestGroup.awaitNodeInfo(leader(group), fourth.raft());
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> outcome(done -> leader(group).addVoter(fourth, done))
-                            .isEmpty());
+            await().until(() ->
+                    outcome(done -> leader(group).addVoter(fourth, done)).isEmpty());
 
             group.awaitEverywhere(entries);
         }
@@ -119,8 +119,7 @@ final class VoterConfigurationTest {
             StorageId fresh = group.makeJoining(wiped);
             group.start(wiped, rosterHolderOf(wiped));
 
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> !voters(group).reachable().contains(wiped));
+            await().until(() -> !voters(group).reachable().contains(wiped));
             assertThat(group.node(wiped).isAwaitingJoin()).isTrue();
             assertThat(group.stateMachine(wiped).entries()).isEmpty();
 
@@ -132,14 +131,12 @@ final class VoterConfigurationTest {
                 rosterHolder.replicated(RosterHistory.of(without));
                 rosterHolder.replicated(RosterHistory.of(without.with(restarted)));
             });
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> outcome(done -> leader(group).addVoter(restarted, done))
-                            .isEmpty());
+            await().until(() ->
+                    outcome(done -> leader(group).addVoter(restarted, done)).isEmpty());
             assertThat(voters(group).storageIds()).containsEntry(wiped, fresh).hasSize(3);
             entries.addAll(more);
-            await().atMost(TestGroup.TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(group.stateMachine(wiped).entries()).isEqualTo(entries));
+            await().untilAsserted(() ->
+                    assertThat(group.stateMachine(wiped).entries()).isEqualTo(entries));
         }
     }
 
@@ -161,8 +158,7 @@ final class VoterConfigurationTest {
 
             group.awaitEverywhere(entries);
             assertThat(voters(group).storageIds()).hasSize(3);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> voters(group).reachable().contains(mover));
+            await().until(() -> voters(group).reachable().contains(mover));
         }
     }
 
@@ -176,8 +172,7 @@ final class VoterConfigurationTest {
             Term term = group.stateMachine(leader).leading().orElseThrow();
 
             group.expectElection(removed);
-            await().atMost(TestGroup.TIMEOUT)
-                    .until(() -> group.node(removed).status().leader().isEmpty());
+            await().until(() -> group.node(removed).status().leader().isEmpty());
 
             assertThat(group.append(leader, term, "e").outcome()).isEqualTo("applied");
             assertThat(leaderOf(group)).isEqualTo(leader);
@@ -201,7 +196,7 @@ final class VoterConfigurationTest {
             Roster moved = new Roster(7, rosterHolderOf(C).current().members().values());
             rosterHolderOf(C).replicated(RosterHistory.of(moved));
             Path file = group.folder(C).resolve("roster");
-            await().atMost(TestGroup.TIMEOUT).until(() -> file.toFile().exists());
+            await().until(() -> file.toFile().exists());
             group.stop(C);
 
             RosterHolder fresh = new RosterHolder(new Roster(1, List.of()));
@@ -255,8 +250,7 @@ final class VoterConfigurationTest {
 
     /** The node that reports to lead; a removed node follows none. */
     private static NodeId leaderOf(TestGroup group) {
-        return await().atMost(TestGroup.TIMEOUT)
-                .until(
+        return await().until(
                         () -> group.members().stream()
                                 .filter(node -> group.isRunning(node)
                                         && group.node(node).reachableVoters().isPresent())
@@ -270,12 +264,12 @@ final class VoterConfigurationTest {
     }
 
     private static VoterView voters(TestGroup group) {
-        return await().atMost(TestGroup.TIMEOUT)
-                .until(
+        return await().until(
                         () -> {
                             CompletableFuture<Optional<VoterView>> answer = new CompletableFuture<>();
                             leader(group).readStableVoters(answer::complete);
-                            return answer.orTimeout(20, TimeUnit.SECONDS).join();
+                            return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                                    .join();
                         },
                         Optional::isPresent)
                 .orElseThrow();
@@ -284,7 +278,7 @@ final class VoterConfigurationTest {
     private static Optional<String> outcome(Consumer<Consumer<Optional<String>>> step) {
         CompletableFuture<Optional<String>> done = new CompletableFuture<>();
         step.accept(done::complete);
-        return done.orTimeout(30, TimeUnit.SECONDS).join();
+        return done.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     private static void delete(Path folder) throws IOException {

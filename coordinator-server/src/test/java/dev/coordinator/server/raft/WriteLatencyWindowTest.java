@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.raft.TimedLogStorage.WriteLatencyWindow;
 import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Latencies of a node's writes to disk in the last minute. */
 final class WriteLatencyWindowTest {
 
-    private long nowNanos = -7;
-    private final WriteLatencyWindow times = new WriteLatencyWindow(() -> nowNanos, LogMetrics.NONE);
+    private final ManualTime time = new ManualTime();
+    private final WriteLatencyWindow times = new WriteLatencyWindow(LogMetrics.NONE, time);
 
     @Test
     void withoutWritesThereAreNoLatencies() {
@@ -40,7 +41,7 @@ final class WriteLatencyWindowTest {
     @Test
     void unfinishedWriteCountsWithItsDurationSoFar() {
         times.writeStarted();
-        pass(Duration.ofSeconds(90));
+        time.advance(Duration.ofSeconds(90));
 
         assertThat(times.summary().count()).isEqualTo(1);
         assertThat(times.summary().max()).isEqualTo(Duration.ofSeconds(90));
@@ -50,25 +51,21 @@ final class WriteLatencyWindowTest {
     @Test
     void writesOlderThanAMinuteAreForgotten() {
         take(Duration.ofSeconds(2));
-        pass(Duration.ofSeconds(45));
+        time.advance(Duration.ofSeconds(45));
         take(Duration.ofMillis(1));
         assertThat(times.summary().max()).isEqualTo(Duration.ofSeconds(2));
 
-        pass(Duration.ofSeconds(20));
+        time.advance(Duration.ofSeconds(20));
 
         assertThat(times.summary().count()).isEqualTo(1);
         assertThat(times.summary().max()).isEqualTo(Duration.ofMillis(1));
-        pass(Duration.ofDays(400));
+        time.advance(Duration.ofDays(400));
         assertThat(times.summary().count()).isZero();
     }
 
-    private void take(Duration time) {
+    private void take(Duration duration) {
         times.writeStarted();
-        pass(time);
+        time.advance(duration);
         times.writeEnded();
-    }
-
-    private void pass(Duration time) {
-        nowNanos += time.toNanos();
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.replication;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.Command;
@@ -12,6 +13,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -93,7 +95,7 @@ final class CommandCallbackTest {
         });
         other.start();
         try {
-            if (!through.await(10, TimeUnit.SECONDS)) {
+            if (!through.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError("a callback was called under a lock");
             }
         } catch (InterruptedException e) {
@@ -183,7 +185,7 @@ final class CommandCallbackTest {
 
         void run() {
             for (int step = 0; step < 120; step++) {
-                pipelineFixture.clock.advanceMillis(random.nextInt(50));
+                pipelineFixture.time.advance(Duration.ofMillis(random.nextInt(50)));
                 switch (random.nextInt(12)) {
                     case 0 -> elect();
                     case 1 -> pipelineFixture.commandPipeline.appendTick();

@@ -16,6 +16,7 @@ import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -85,7 +86,7 @@ final class CommandPipelineTest {
     void batchIsStampedWhenItIsClosedAndNotWhenItsCommandsArrived() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.fillWindow();
-        pipelineFixture.clock.advanceMillis(400);
+        pipelineFixture.time.advance(Duration.ofMillis(400));
         assertThat(pipelineFixture.log.entries().stream().map(pipelineFixture::timestampOf))
                 .containsOnly(0L);
 
@@ -100,7 +101,7 @@ final class CommandPipelineTest {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         for (int round = 0; round < 200; round++) {
             pipelineFixture.barrier();
-            pipelineFixture.clock.advanceMillis(round % 7 == 0 ? 3_000 : 1);
+            pipelineFixture.time.advance(Duration.ofMillis(round % 7 == 0 ? 3_000 : 1));
             if (round % 3 == 0) {
                 pipelineFixture.log.commit(pipelineFixture.replica);
             }
@@ -265,13 +266,13 @@ final class CommandPipelineTest {
     @Test
     void entriesFromBeforeAFailedTransferLoseNoTime() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        pipelineFixture.clock.advanceMillis(900);
+        pipelineFixture.time.advance(Duration.ofMillis(900));
         pipelineFixture.barrier();
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.replica.leadershipLost();
         pipelineFixture.replica.leadershipGained(new Term(1));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
-        pipelineFixture.clock.advanceMillis(50);
+        pipelineFixture.time.advance(Duration.ofMillis(50));
 
         pipelineFixture.commandPipeline.appendTick();
 
@@ -354,7 +355,7 @@ final class CommandPipelineTest {
     void leadershipGainedBeforeTheConnectionTakesEffectWithIt() {
         PipelineFixture pipelineFixture = new PipelineFixture(PipelineFixture.PLENTY);
         pipelineFixture.replica.leadershipGained(new Term(1));
-        pipelineFixture.clock.advanceMillis(100);
+        pipelineFixture.time.advance(Duration.ofMillis(100));
         RecordingCommandCallback early = pipelineFixture.barrier();
 
         pipelineFixture.commandPipeline.connect(pipelineFixture.log, pipelineFixture.peers, pipelineFixture);
@@ -441,7 +442,7 @@ final class CommandPipelineTest {
     @Test
     void estimatedTimeIsTheLeadersClockAndElsewhereTheAppliedTime() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
-        pipelineFixture.clock.advanceMillis(700);
+        pipelineFixture.time.advance(Duration.ofMillis(700));
 
         assertThat(pipelineFixture.commandPipeline.isLeader()).isTrue();
         assertThat(pipelineFixture.commandPipeline.estimatedTime().millis()).isEqualTo(700);

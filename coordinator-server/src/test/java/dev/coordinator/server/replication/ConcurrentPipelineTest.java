@@ -1,11 +1,14 @@
 package dev.coordinator.server.replication;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult;
+import dev.coordinator.server.Clocks;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.outbox.Outbox;
@@ -18,6 +21,7 @@ import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.signing.PublicKeyHolder;
+import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -38,13 +43,14 @@ final class ConcurrentPipelineTest {
     private static final int SUBMITTERS = 4;
     private static final int COMMANDS_EACH = 150_000;
 
-    /**
-     * Without a leader, commands fail faster than they are decided, so some runs need more commands until enough are
-     * decided. The limit is a time, because millions fail while the apply thread is late.
-     */
-    private static final long MAX_SUBMITTING_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long NANOS_PER_READING = 10_000;
 
     private static final int MIN_DECIDED = SUBMITTERS * COMMANDS_EACH / 10;
+
+    private final AtomicLong nanos = new AtomicLong();
+
+    /** Advances at each reading, so that stamps show in which order the threads read it. */
+    private final Time time = new Clocks(() -> nanos.addAndGet(NANOS_PER_READING), () -> 0);
 
     private final Recording log = new Recording();
     private final ExecutorService callbackExecutor = Executors.newSingleThreadExecutor();
@@ -53,17 +59,20 @@ final class ConcurrentPipelineTest {
     private final AtomicInteger moreThanOnce = new AtomicInteger();
     private final AtomicInteger decided = new AtomicInteger();
 
+    /** Without a leader, commands fail faster than they are decided, so some runs need more of them. */
+    private volatile boolean needsMore = true;
+
     @Test
     void everyCommandIsCompletedOnceAndStampsNeverDecreaseInAppendOrder() throws InterruptedException {
-        CommandPipeline commandPipeline = new CommandPipeline(
-                new AdmissionPolicy(5_000, 1 << 20), System::nanoTime, () -> 0, callbackExecutor, LogMetrics.NONE);
+        CommandPipeline commandPipeline =
+                new CommandPipeline(new AdmissionPolicy(5_000, 1 << 20), callbackExecutor, LogMetrics.NONE, time);
         NoListener listener = new NoListener();
         Replica replica = new Replica(
                 commandPipeline,
                 listener,
                 new Ticker(commandPipeline, new FakeTimer()),
                 new RosterHolder(Roster.NONE),
-                new Outbox(() -> 0),
+                new Outbox(time),
                 new PublicKeyHolder());
         commandPipeline.connect(log, new FakePeers(), listener);
         Applier applier = new Applier(log, replica);
@@ -75,13 +84,19 @@ final class ConcurrentPipelineTest {
             submitters.add(new Thread(() -> submitAll(commandPipeline, quotaKey)));
         }
         submitters.forEach(Thread::start);
+        try {
+            await().until(() -> decided.get() > MIN_DECIDED);
+        } finally {
+            needsMore = false;
+        }
         for (Thread submitter : submitters) {
             submitter.join();
         }
         applier.stop();
         applying.join();
         callbackExecutor.shutdown();
-        assertThat(callbackExecutor.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(callbackExecutor.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
 
         assertThat(outstanding).hasValue(0);
         assertThat(moreThanOnce).hasValue(0);
@@ -92,8 +107,8 @@ final class ConcurrentPipelineTest {
     }
 
     private void submitAll(CommandPipeline commandPipeline, QuotaKey quotaKey) {
-        long end = System.nanoTime() + MAX_SUBMITTING_NANOS;
-        for (long i = 0; i < COMMANDS_EACH || (decided.get() <= MIN_DECIDED && System.nanoTime() - end < 0); i++) {
+
+        for (long i = 0; i < COMMANDS_EACH || needsMore; i++) {
             Command command =
                     i % 10 == 0 ? new Command.Barrier() : PipelineFixture.renewal(new ReportedEpoch.Claimed(1));
             awaitRoom();
@@ -109,7 +124,7 @@ final class ConcurrentPipelineTest {
     /** Limits the commands in flight to what the log can process; also detects lost callbacks. */
     private void awaitRoom() {
         try {
-            if (!room.tryAcquire(20, TimeUnit.SECONDS)) {
+            if (!room.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("callbacks were lost");
             }
         } catch (InterruptedException e) {

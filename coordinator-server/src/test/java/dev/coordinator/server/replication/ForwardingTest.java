@@ -17,6 +17,7 @@ import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -128,7 +129,7 @@ final class ForwardingTest {
     void outcomeIsUnknownOnceAnotherNodeLeadsAndALateResponseIsIgnored() {
         RecordingCommandCallback callback = pipelineFixture.barrier();
         PeerTransport.PeerCallback late = pipelineFixture.peers.sent.remove().reply;
-        pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
+        pipelineFixture.time.advance(CommandPipeline.HANDOVER_TIMEOUT.plusMillis(1));
 
         pipelineFixture.log.is(LogStatus.RaftRole.CANDIDATE);
         pipelineFixture.commandPipeline.tick();
@@ -150,7 +151,7 @@ final class ForwardingTest {
     @Test
     void outcomeIsUnknownOnceThisNodeLeads() {
         RecordingCommandCallback callback = pipelineFixture.barrier();
-        pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
+        pipelineFixture.time.advance(CommandPipeline.HANDOVER_TIMEOUT.plusMillis(1));
 
         pipelineFixture.commandPipeline.leadershipGained(
                 new Leadership(new Term(2), ClusterTime.ZERO, Optional.empty(), Optional.empty()));
@@ -177,7 +178,7 @@ final class ForwardingTest {
     @Test
     void reelectedLeaderStillAnswers() {
         RecordingCommandCallback callback = pipelineFixture.barrier();
-        pipelineFixture.clock.advanceMillis(CommandPipeline.HANDOVER_TIMEOUT.toMillis() + 1);
+        pipelineFixture.time.advance(CommandPipeline.HANDOVER_TIMEOUT.plusMillis(1));
 
         pipelineFixture.log.follows("a", 3);
         pipelineFixture.commandPipeline.tick();
@@ -192,7 +193,7 @@ final class ForwardingTest {
         List<RecordingCommandCallback> callbacks = pipelineFixture.fillWindow();
         pipelineFixture.peers.sent.clear();
 
-        pipelineFixture.clock.advanceMillis(2 * CommandPipeline.FORWARD_TIMEOUT.toMillis() + 1);
+        pipelineFixture.time.advance(Duration.ofMillis(2 * CommandPipeline.FORWARD_TIMEOUT.toMillis() + 1));
         pipelineFixture.commandPipeline.tick();
         pipelineFixture.callbackExecutor.drain();
 

@@ -3,6 +3,9 @@ package dev.coordinator.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.server.Clocks;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
@@ -14,25 +17,25 @@ import org.junit.jupiter.api.Test;
  */
 final class LeaderClockTest {
 
-    private final FakeClock monotonic = new FakeClock(-5);
-    private final LeaderClock clock = new LeaderClock(monotonic, () -> 1_700_000_000_000L);
+    private final ManualTime time = new ManualTime();
+    private final LeaderClock clock = new LeaderClock(time);
 
     @Test
     void stampIsTheAppliedTimeAtTheStartPlusTheElapsedTime() {
         clock.start(new ClusterTime(50_000));
-        monotonic.advanceMillis(700);
+        time.advance(Duration.ofMillis(700));
 
         assertThat(read(50_000)).isEqualTo(50_700);
-        assertThat(clock.nextTimestamp(new ClusterTime(50_000)).wallMillis()).isEqualTo(1_700_000_000_000L);
+        assertThat(clock.nextTimestamp(new ClusterTime(50_000)).wallMillis()).isEqualTo(time.millis());
     }
 
     @Test
     void newLeadershipCountsFromItsOwnStart() {
         clock.start(new ClusterTime(50_000));
-        monotonic.advanceMillis(10_000);
+        time.advance(Duration.ofSeconds(10));
 
         clock.start(new ClusterTime(50_100));
-        monotonic.advanceMillis(5);
+        time.advance(Duration.ofMillis(5));
 
         assertThat(read(50_100)).isEqualTo(50_105);
     }
@@ -40,7 +43,7 @@ final class LeaderClockTest {
     @Test
     void fractionsOfAMillisecondDoNotCount() {
         clock.start(new ClusterTime(0));
-        monotonic.advanceNanos(1_999_999);
+        time.advance(Duration.ofNanos(1_999_999));
 
         assertThat(read(0)).isEqualTo(1);
     }
@@ -48,7 +51,7 @@ final class LeaderClockTest {
     @Test
     void stampIsNeverMoreThanTwoSecondsAfterTheLastApplied() {
         clock.start(new ClusterTime(1_000));
-        monotonic.advanceMillis(3_600_000);
+        time.advance(Duration.ofHours(1));
 
         assertThat(read(1_000)).isEqualTo(3_000);
     }
@@ -56,9 +59,9 @@ final class LeaderClockTest {
     @Test
     void timeAboveTheLimitIsDroppedAndNotMadeUpForLater() {
         clock.start(new ClusterTime(0));
-        monotonic.advanceMillis(60_000);
+        time.advance(Duration.ofMinutes(1));
         read(0);
-        monotonic.advanceMillis(100);
+        time.advance(Duration.ofMillis(100));
 
         assertThat(read(2_000)).isEqualTo(2_100);
         assertThat(clock.estimatedTime()).isEqualTo(new ClusterTime(2_100));
@@ -67,19 +70,19 @@ final class LeaderClockTest {
     @Test
     void stallWithoutAnyReadingIsDroppedToo() {
         clock.start(new ClusterTime(0));
-        monotonic.advanceMillis(60_000);
+        time.advance(Duration.ofMinutes(1));
 
         assertThat(read(500)).isEqualTo(2_500);
-        monotonic.advanceMillis(10);
+        time.advance(Duration.ofMillis(10));
         assertThat(read(2_500)).isEqualTo(2_510);
     }
 
     @Test
     void clockThatWrapsAroundContinues() {
-        FakeClock late = new FakeClock(Long.MAX_VALUE - 1_000_000);
-        LeaderClock wrapping = new LeaderClock(late, () -> 0);
+
+        LeaderClock wrapping = new LeaderClock(Clocks.overflowingAfter(Duration.ofMillis(1), time));
         wrapping.start(new ClusterTime(0));
-        late.advanceMillis(1_500);
+        time.advance(Duration.ofMillis(1_500));
 
         assertThat(wrapping.nextTimestamp(new ClusterTime(0)).time().millis()).isEqualTo(1_500);
     }
@@ -99,7 +102,7 @@ final class LeaderClockTest {
     private static final class Run {
         private final long seed;
         private final Random random;
-        private final FakeClock monotonic;
+        private final ManualTime time = new ManualTime();
         private final LeaderClock clock;
         private final Deque<Long> inFlight = new ArrayDeque<>();
         private long applied;
@@ -112,15 +115,15 @@ final class LeaderClockTest {
         Run(long seed) {
             this.seed = seed;
             random = new Random(seed);
-            monotonic = new FakeClock(random.nextInt(1_000_000_000));
-            clock = new LeaderClock(monotonic, () -> 0);
+            time.advance(Duration.ofNanos(random.nextInt(1_000_000_000)));
+            clock = new LeaderClock(time);
             clock.start(new ClusterTime(0));
         }
 
         void run() {
             for (int step = 0; step < 500; step++) {
-                monotonic.advanceNanos(
-                        random.nextInt(10) == 0 ? random.nextLong(20_000_000_000L) : random.nextLong(3_000_000));
+                time.advance(Duration.ofNanos(
+                        random.nextInt(10) == 0 ? random.nextLong(20_000_000_000L) : random.nextLong(3_000_000)));
                 switch (random.nextInt(8)) {
                     case 0 -> lead();
                     case 1, 2, 3 -> apply();
@@ -149,7 +152,7 @@ final class LeaderClockTest {
         }
 
         private void stamp() {
-            long now = monotonic.getAsLong();
+            long now = time.nanoTime();
             long stamp = clock.nextTimestamp(new ClusterTime(applied)).time().millis();
             assertThat(stamp).as("seed %d", seed).isBetween(last, applied + LeaderClock.MAX_AHEAD_MILLIS);
             reached = Math.max(reached, stamp);

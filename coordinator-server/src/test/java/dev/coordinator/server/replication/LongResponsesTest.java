@@ -94,7 +94,7 @@ final class LongResponsesTest {
         PeerMessage.Fetch next = new PeerMessage.Fetch(
                 first.continuation(), first.completed().commandResults().size());
 
-        leader.clock.advanceMillis(CommandPipeline.FORWARD_TIMEOUT.toMillis() + 1);
+        leader.time.advance(CommandPipeline.FORWARD_TIMEOUT.plusMillis(1));
         leader.commandPipeline.tick();
 
         assertThat(leader.peers.ask(PeerMessageCodec.encode(next)))

@@ -10,6 +10,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.server.Clocks;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.outbox.Outbox;
@@ -20,8 +21,12 @@ import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.signing.PublicKeyHolder;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +37,8 @@ final class PipelineFixture implements ChangeListener {
 
     static final AdmissionPolicy PLENTY = new AdmissionPolicy(1_000_000, 1L << 30);
 
-    final FakeClock clock = new FakeClock(Long.MAX_VALUE - 1_000_000_000L);
+    final ManualTime time = new ManualTime().setWallClock(Instant.ofEpochMilli(1_700_000_000_000L));
+    final Time overflowing = Clocks.overflowingAfter(Duration.ofSeconds(1), time);
     final FakeLog log = new FakeLog();
     final FakePeers peers = new FakePeers();
     final ManualExecutor callbackExecutor = new ManualExecutor();
@@ -40,15 +46,14 @@ final class PipelineFixture implements ChangeListener {
     final List<Change> announced = new ArrayList<>();
     final List<Long> replaced = new ArrayList<>();
     final RosterHolder rosterHolder = new RosterHolder(Roster.NONE);
-    final Outbox outbox = new Outbox(clock);
+    final Outbox outbox = new Outbox(overflowing);
     final PublicKeyHolder keys = new PublicKeyHolder();
     final CommandPipeline commandPipeline;
     final Replica replica;
     private final AtomicInteger callers = new AtomicInteger();
 
     PipelineFixture(AdmissionPolicy admissionPolicy) {
-        commandPipeline = new CommandPipeline(
-                admissionPolicy, clock, () -> 1_700_000_000_000L, callbackExecutor, LogMetrics.NONE);
+        commandPipeline = new CommandPipeline(admissionPolicy, callbackExecutor, LogMetrics.NONE, overflowing);
         replica = new Replica(
                 commandPipeline, this, new Ticker(commandPipeline, new FakeTimer()), rosterHolder, outbox, keys);
     }

@@ -12,6 +12,7 @@ import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,10 +80,10 @@ final class ReplicaReaderTest {
         follower.peers.sent.remove().reply.responded(decided(1));
         follower.callbackExecutor.drain();
 
-        follower.clock.advanceMillis(4_999);
+        follower.time.advance(Duration.ofMillis(4_999));
         reads.tick();
         assertThat(read.calls).isEmpty();
-        follower.clock.advanceMillis(1);
+        follower.time.advance(Duration.ofMillis(1));
         reads.tick();
 
         assertThat(read.calls).containsExactly(CommandFailure.NODE_STALLED);
@@ -117,7 +118,7 @@ final class ReplicaReaderTest {
         Read read = new Read();
         reads(follower).readLinearizable(LeaseStateMachine::pools, read);
 
-        follower.clock.advanceMillis(CommandPipeline.FORWARD_TIMEOUT.toMillis());
+        follower.time.advance(CommandPipeline.FORWARD_TIMEOUT);
         follower.peers.sent.remove().reply.outcomeUnknown();
         follower.callbackExecutor.drain();
 
@@ -271,7 +272,7 @@ final class ReplicaReaderTest {
 
     private ReplicaReader reads(PipelineFixture pipelineFixture) {
         return new ReplicaReader(
-                pipelineFixture.commandPipeline, pipelineFixture.replica, queryExecutor, pipelineFixture.clock);
+                pipelineFixture.commandPipeline, pipelineFixture.replica, queryExecutor, pipelineFixture.overflowing);
     }
 
     private static byte[] decided(long logIndex) {

@@ -25,6 +25,7 @@ import dev.coordinator.server.replication.codec.SnapshotCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,7 +81,7 @@ final class ReplicaTest {
     }
 
     private static void run(Random random, PipelineFixture leader, PipelineFixture... others) {
-        leader.clock.advanceMillis(random.nextInt(5) == 0 ? random.nextInt(40_000) : random.nextInt(500));
+        leader.time.advance(Duration.ofMillis(random.nextInt(5) == 0 ? random.nextInt(40_000) : random.nextInt(500)));
         for (int i = random.nextInt(8); i >= 0; i--) {
             leader.submit(anyCommand(random));
         }
@@ -127,7 +128,7 @@ final class ReplicaTest {
         PipelineFixture leader = PipelineFixture.leading();
         Random random = new Random(5);
         for (int step = 0; step < 200; step++) {
-            leader.clock.advanceMillis(random.nextInt(2_000));
+            leader.time.advance(Duration.ofMillis(random.nextInt(2_000)));
             LeaseStateMachine twin = twin(leader);
             List<RecordingCommandCallback> callbacks = new ArrayList<>();
             callbacks.add(leader.submit(anyCommand(random)));
@@ -227,14 +228,14 @@ final class ReplicaTest {
     @Test
     void newLeadershipContinuesFromTheTimeOfTheSnapshot() throws IOException {
         PipelineFixture old = PipelineFixture.leading();
-        old.clock.advanceMillis(1_500);
+        old.time.advance(Duration.ofMillis(1_500));
         old.submit(PipelineFixture.checkIn("p", "a"));
         old.log.commitAll(old.replica);
         PipelineFixture pipelineFixture = PipelineFixture.following();
         pipelineFixture.replica.installSnapshot(7, new ByteArrayInputStream(old.snapshot()));
 
         pipelineFixture.replica.leadershipGained(new Term(9));
-        pipelineFixture.clock.advanceMillis(10);
+        pipelineFixture.time.advance(Duration.ofMillis(10));
         pipelineFixture.barrier();
 
         assertThat(pipelineFixture.timestampOf(pipelineFixture.log.entries().get(0)))

@@ -20,6 +20,8 @@ import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.signing.PublicKeyHolder;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,21 +35,16 @@ final class TickerTest {
     /** The tick of a new leader, and the rules of a new cluster. */
     private static final int AT_THE_START = 2;
 
-    private final FakeClock clock = new FakeClock(0);
+    private final ManualTime time = new ManualTime();
     private final FakeLog log = new FakeLog();
     private final FakeTimer timer = new FakeTimer();
     private final List<Change> changes = new ArrayList<>();
-    private final CommandPipeline commandPipeline = new CommandPipeline(
-            new AdmissionPolicy(1_000, 1 << 20), clock, () -> 0, new ManualExecutor(), LogMetrics.NONE);
+    private final CommandPipeline commandPipeline =
+            new CommandPipeline(new AdmissionPolicy(1_000, 1 << 20), new ManualExecutor(), LogMetrics.NONE, time);
     private final Ticker ticker = new Ticker(commandPipeline, timer);
     private final Changes listener = new Changes();
     private final Replica replica = new Replica(
-            commandPipeline,
-            listener,
-            ticker,
-            new RosterHolder(Roster.NONE),
-            new Outbox(() -> 0),
-            new PublicKeyHolder());
+            commandPipeline, listener, ticker, new RosterHolder(Roster.NONE), new Outbox(time), new PublicKeyHolder());
 
     TickerTest() {
         commandPipeline.connect(log, new FakePeers(), listener);
@@ -185,7 +182,7 @@ final class TickerTest {
     }
 
     private void stepWithoutQuorum() {
-        clock.advanceMillis(1);
+        time.advance(Duration.ofMillis(1));
         timer.step();
     }
 

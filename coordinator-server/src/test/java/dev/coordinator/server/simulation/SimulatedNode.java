@@ -3,6 +3,7 @@ package dev.coordinator.server.simulation;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.server.Clocks;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -19,6 +20,7 @@ import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Ticker;
 import dev.coordinator.server.signing.PublicKeyHolder;
+import dev.coordinator.time.Time;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -110,8 +112,8 @@ final class SimulatedNode {
     /** Starts the node, from its snapshot if it has one. */
     void boot() {
         generation++;
-        CommandPipeline commandPipeline =
-                new CommandPipeline(LARGE_QUEUE, clock::nanos, this::wallMillis, this::soon, LogMetrics.NONE);
+        Time time = new Clocks(clock::nanos, this::wallMillis);
+        CommandPipeline commandPipeline = new CommandPipeline(LARGE_QUEUE, this::soon, LogMetrics.NONE, time);
         Ticker ticker = new Ticker(commandPipeline, new NodeTimer(this));
         ChangesAreTheSameEverywhere changes = new ChangesAreTheSameEverywhere(simulationContext, cluster, this);
         Replica replica = new Replica(
@@ -119,11 +121,11 @@ final class SimulatedNode {
                 changes,
                 ticker,
                 new RosterHolder(Roster.NONE),
-                new Outbox(() -> 0),
+                new Outbox(time),
                 new PublicKeyHolder());
         SimulatedRaft log = new SimulatedRaft(simulationContext, cluster, this, replica);
-        ReplicaReader reads = new ReplicaReader(commandPipeline, replica, this::soon, clock::nanos);
-        ReplicaReader atOnce = new ReplicaReader(commandPipeline, replica, Runnable::run, clock::nanos);
+        ReplicaReader reads = new ReplicaReader(commandPipeline, replica, this::soon, time);
+        ReplicaReader atOnce = new ReplicaReader(commandPipeline, replica, Runnable::run, time);
         running = Optional.of(new Running(commandPipeline, replica, log, reads, atOnce));
         comparedUpTo = 0;
         if (disk.snapshotIndex() > 0) {

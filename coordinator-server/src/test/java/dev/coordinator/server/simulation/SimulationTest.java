@@ -2,6 +2,7 @@ package dev.coordinator.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,11 +12,24 @@ final class SimulationTest {
 
     private static final long SEEDS = Long.getLong("simulation.seeds", 1_500);
     private static final long FIRST = 1;
+    private static final long FIRST_TIER_SEEDS = 100;
 
     /** Minimum for each item; real counts are far higher. A run that rarely does something proves little about it. */
     private static final long MIN_COUNT = 2;
 
     @Test
+    void everyGuaranteeHoldsInTheFirstSeeds() throws InterruptedException {
+        Seeds.Sum sum = new Seeds(FIRST, Runtime.getRuntime().availableProcessors()).run(FIRST_TIER_SEEDS);
+
+        assertThat(sum.seeds()).isGreaterThanOrEqualTo(FIRST_TIER_SEEDS);
+        assertThat(sum.coverageReport().of(CoverageItem.CHECK_INS)).isGreaterThan(100 * FIRST_TIER_SEEDS);
+        assertThat(sum.coverageReport().of(CoverageItem.ELECTIONS)).isGreaterThan(FIRST_TIER_SEEDS);
+        assertThat(sum.coverageReport().of(CoverageItem.EXPIRIES)).isGreaterThan(FIRST_TIER_SEEDS);
+    }
+
+    /** Includes the first seeds, because the coverage is that of all seeds together. */
+    @Test
+    @FullTier("searches for long")
     void everyGuaranteeHoldsThroughAllFaults() throws InterruptedException {
         Seeds.Sum sum = new Seeds(FIRST, Runtime.getRuntime().availableProcessors()).run(SEEDS);
 

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class CertificateChainTest {
     @TempDir
     Path folder;
 
-    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    private final Instant now = ManualTime.START;
     private final TestAuthority older = new TestAuthority("Older");
     private final TestAuthority root = new TestAuthority("Root");
     private final TestAuthority middle = root.intermediate("Middle");
@@ -145,6 +145,6 @@ final class CertificateChainTest {
                                 .filter(file -> !trusted.isEmpty()),
                         NodeConfiguration.ClientAuth.NONE,
                         Optional.of(CertificateRoles.RAFT_PEER).filter(role -> !trusted.isEmpty())),
-                () -> now);
+                new ManualTime());
     }
 }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -24,14 +25,14 @@ final class ListenerTlsTest {
     Path folder;
 
     private final TestAuthority authority = new TestAuthority("An authority");
-    private Instant now = Instant.now();
+    private final ManualTime time = new ManualTime();
     private ListenerTls tls;
 
     @BeforeEach
     void n1Listens() throws ConfigurationException {
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
-        tls = ListenerTls.open(sources(folder), () -> now);
+        tls = ListenerTls.open(sources(folder), time);
     }
 
     @Test
@@ -55,12 +56,12 @@ final class ListenerTlsTest {
         var sessions = context.sessionContext();
 
         authority.node("n1-renewed").writeTo(folder, "n1");
-        now = now.plusSeconds(60);
+        time.advance(Duration.ofSeconds(60));
         tls.tick();
         tls.tick();
 
         assertThat(tls.status().subject()).isEqualTo("CN=n1-renewed");
-        assertThat(tls.status().loaded()).isEqualTo(now);
+        assertThat(tls.status().loaded()).isEqualTo(time.instant());
         assertThat(tls.serverContext(List.of())).isSameAs(context);
         assertThat(context.sessionContext()).as("no earlier session is resumed").isNotSameAs(sessions);
     }
@@ -84,13 +85,13 @@ final class ListenerTlsTest {
     void invalidFilesChangeNothingAndAreReported() throws IOException {
         String before = Files.readString(folder.resolve("n1.crt"));
         Files.writeString(folder.resolve("n1.crt"), "half a fi");
-        now = now.plusSeconds(60);
+        time.advance(Duration.ofSeconds(60));
         tls.tick();
         tls.tick();
 
         assertThat(tls.status().subject()).isEqualTo("CN=n1");
         assertThat(tls.status().failure()).hasValueSatisfying(failure -> {
-            assertThat(failure.at()).isEqualTo(now);
+            assertThat(failure.at()).isEqualTo(time.instant());
             assertThat(failure.why())
                     .startsWith("raft.tls.certificate: " + folder.resolve("n1.crt") + ": contains no certificate");
         });

@@ -3,7 +3,7 @@ package dev.coordinator.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.base.Ticker;
+import dev.coordinator.testing.ManualTime;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -24,19 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecentChainsTest {
 
     private final TestAuthority authority = new TestAuthority("An authority");
-    private Instant now = Instant.now();
-    private long nanos;
+    private final ManualTime time = new ManualTime();
     private RecentChains chains;
 
     @BeforeEach
     void trustTheAuthority(@TempDir Path folder) throws Exception {
         X509Certificate trusted = parse(Files.readString(authority.writeTo(folder, "ca.crt")));
-        chains = new RecentChains(TlsMaterial.trustManager(List.of(trusted)), () -> now, new Ticker() {
-            @Override
-            public long read() {
-                return nanos;
-            }
-        });
+        chains = new RecentChains(TlsMaterial.trustManager(List.of(trusted)), time);
     }
 
     @Test
@@ -45,7 +37,7 @@ final class RecentChainsTest {
         check(client);
         assertThat(isChecked(client)).isFalse();
 
-        nanos += RecentChains.REMEMBERED.toNanos();
+        time.advance(RecentChains.REMEMBERED);
         assertThat(isChecked(client)).isTrue();
     }
 
@@ -53,11 +45,11 @@ final class RecentChainsTest {
     void acceptedChainIsCheckedAgainWhenOneOfItsCertificatesExpires() throws Exception {
         X509Certificate client = parse(authority
                 .leaf("app")
-                .valid(now.minusSeconds(60), now.plus(Duration.ofHours(1)))
+                .valid(TestAuthority.VALID_FROM, TestAuthority.VALID_TO.minusSeconds(60))
                 .certificate());
         check(client);
 
-        now = client.getNotAfter().toInstant();
+        time.setWallClock(client.getNotAfter().toInstant());
         assertThat(isChecked(client)).isTrue();
     }
 

@@ -8,7 +8,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -31,7 +30,11 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /** Certificate authority of a test. */
 public final class TestAuthority {
 
-    private static final Duration DAY = Duration.ofDays(1);
+    /** Start of the default validity, which covers both the clock of a test and that of the machine. */
+    public static final Instant VALID_FROM = Instant.parse("2020-01-01T00:00:00Z");
+
+    public static final Instant VALID_TO = Instant.parse("2120-01-01T00:00:00Z");
+
     private static final AtomicLong SERIAL = new AtomicLong(1);
 
     private final X500Name name;
@@ -40,17 +43,15 @@ public final class TestAuthority {
 
     public TestAuthority(String name) {
         this.name = new X500Name("CN=" + name);
-        Instant now = Instant.now();
-        certificate =
-                pem("CERTIFICATE", signed(builder(this.name, keys, now.minus(DAY), now.plus(DAY)), true, List.of()));
+
+        certificate = pem("CERTIFICATE", signed(builder(this.name, keys, VALID_FROM, VALID_TO), true, List.of()));
     }
 
     private TestAuthority(String name, TestAuthority issuer) {
         this.name = new X500Name("CN=" + name);
-        Instant now = Instant.now();
+
         certificate = pem(
-                "CERTIFICATE",
-                issuer.signed(issuer.builder(this.name, keys, now.minus(DAY), now.plus(DAY)), true, List.of()));
+                "CERTIFICATE", issuer.signed(issuer.builder(this.name, keys, VALID_FROM, VALID_TO), true, List.of()));
     }
 
     /** Intermediate authority with a certificate from this one. */
@@ -91,8 +92,8 @@ public final class TestAuthority {
         private final String common;
         private final List<GeneralName> names = new ArrayList<>();
         private KeyPair own = newKeys("EC");
-        private Instant from = Instant.now().minus(DAY);
-        private Instant to = Instant.now().plus(DAY);
+        private Instant from = VALID_FROM;
+        private Instant to = VALID_TO;
         private KeyPurposeId[] uses = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
 
         private Leaf(String common) {

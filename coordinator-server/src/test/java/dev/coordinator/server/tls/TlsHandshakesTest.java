@@ -1,10 +1,12 @@
 package dev.coordinator.server.tls;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.TlsHandshakes;
+import dev.coordinator.testing.ManualTime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -20,7 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,14 +33,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handshakes on their own thread, in front of a server that echoes. */
-@Timeout(120)
 final class TlsHandshakesTest {
 
     @TempDir
@@ -49,7 +48,7 @@ final class TlsHandshakesTest {
     private final List<SSLEngine> welcomed = new CopyOnWriteArrayList<>();
     private final List<String> threads = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private Instant now = Instant.now();
+    private final ManualTime time = new ManualTime();
     private final TestAuthority authority = new TestAuthority("An authority");
     private ListenerTls tls;
     private SSLContext client;
@@ -59,7 +58,7 @@ final class TlsHandshakesTest {
     void listen() throws Exception {
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
-        tls = ListenerTls.open(ListenerTlsTest.sources(folder), () -> now);
+        tls = ListenerTls.open(ListenerTlsTest.sources(folder), time);
         client = newClient();
         Channel listener = new ServerBootstrap()
                 .group(handshakes.group(), loops.group())
@@ -188,7 +187,6 @@ final class TlsHandshakesTest {
     /** A resumed session presents no certificate, so it must not outlive that of the client by much. */
     @Test
     void sessionIsResumedWithItsCertificateForFiveMinutes() throws Exception {
-        Assumptions.assumeTrue(System.getProperty("os.name").equals("Linux"), "BoringSSL is included for Linux");
         assertThat(OpenSsl.unavailabilityCause()).isNull();
 
         for (int round = 0; round < 2; round++) {
@@ -198,7 +196,7 @@ final class TlsHandshakesTest {
             assertThat(welcomed).map(TlsHandshakesTest::isResumed).containsExactly(false, true);
             assertThat(welcomed.get(1).getSession().getPeerPrincipal().getName())
                     .isEqualTo("CN=n1");
-            now = now.plusSeconds(300);
+            time.advance(Duration.ofMinutes(5));
             tls.tick();
         }
     }
@@ -213,7 +211,7 @@ final class TlsHandshakesTest {
         try {
             SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket("localhost", port);
             sockets.add(socket);
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout((int) PATIENCE.toMillis());
             socket.setTcpNoDelay(true);
             for (int from = 0; from < length; from += 3_000) {
                 socket.getOutputStream().write(Arrays.copyOfRange(sent, from, Math.min(length, from + 3_000)));

@@ -10,6 +10,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ final class TlsMaterialTest {
                         .filter(each -> order.indexOf(each.charAt(0)) >= 0)
                         .map(each -> each.substring(2))
                         .toList());
-        assertThat(ListenerTls.open(sources(), Instant::now).serverContext(List.of()))
+        assertThat(ListenerTls.open(sources(), new ManualTime()).serverContext(List.of()))
                 .isNotNull();
     }
 
@@ -203,7 +204,7 @@ final class TlsMaterialTest {
 
     @Test
     void expiredCertificateIsRejected() {
-        Instant now = Instant.now();
+        Instant now = ManualTime.START;
         authority
                 .node("n1")
                 .valid(now.minus(HOUR.multipliedBy(2)), now.minus(HOUR))
@@ -214,7 +215,7 @@ final class TlsMaterialTest {
 
     @Test
     void certificateThatIsNotValidYetIsRejected() {
-        Instant now = Instant.now();
+        Instant now = ManualTime.START;
         authority
                 .node("n1")
                 .valid(now.plus(HOUR), now.plus(HOUR.multipliedBy(2)))
@@ -272,7 +273,7 @@ final class TlsMaterialTest {
     }
 
     private TlsMaterial read() throws ConfigurationException {
-        return TlsMaterial.parse(sources(), new FileReader(), Instant.now());
+        return TlsMaterial.parse(sources(), new FileReader(), ManualTime.START);
     }
 
     private void assertRejected(String why) {

@@ -1,7 +1,6 @@
 package dev.coordinator.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.handler.ssl.SslProvider;
 import java.math.BigInteger;
@@ -24,7 +23,6 @@ final class TlsProvidersTest {
     @ParameterizedTest
     @CsvSource({"RSA, 2048, OPENSSL", "EC, 256, OPENSSL", "EC, 384, OPENSSL", "EC, 521, JDK", "Ed25519, 255, JDK"})
     void keysOfTheNodeAndOfItsAuthoritiesDecide(String algorithm, int bits, SslProvider expected) throws Exception {
-        assumeTrue(System.getProperty("os.name").equals("Linux"), "BoringSSL is included for Linux");
         KeyPair usual = key("EC", 256);
         KeyPair other = key(algorithm, bits);
         List<X509Certificate> ofUsual = List.of(certificate(usual, usual));

@@ -17,7 +17,7 @@ import dev.coordinator.server.watch.Subscription.InitialState;
 import dev.coordinator.server.watch.WatchHub.Watch;
 import dev.coordinator.server.watch.WatchHub.WatchFilter;
 import dev.coordinator.server.watch.WatchHub.WatchLimits;
-import java.time.Duration;
+import dev.coordinator.testing.ManualTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -234,7 +234,7 @@ final class WatchHubTest {
 
         watches.get(0).cancel();
         await().until(() -> hub.subscribe(ALL, Optional.empty(), watcher).isPresent());
-        hub.close(Duration.ofMinutes(1));
+        hub.close();
 
         watcher.awaitReceived("closing");
     }
@@ -258,7 +258,7 @@ final class WatchHubTest {
     }
 
     private static WatchHub hub() {
-        return new WatchHub("here", new WatchLimits(3, 3, 8));
+        return new WatchHub("here", new WatchLimits(3, 3, 8), new ManualTime());
     }
 
     private void subscribe(WatchHub at, WatchFilter filter, String cursor) {

@@ -7,6 +7,7 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.ChangeId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.server.Clocks;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.outbox.DeliveryProgress;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
@@ -21,6 +22,8 @@ import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.DeadLetter;
 import dev.coordinator.server.webhook.Webhooks.PayloadWriter;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,13 +57,14 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     final List<String> metered = new ArrayList<>();
     final WebhookSettings settings;
     WebhookDispatcher webhookDispatcher;
-    private long nanos = Long.MAX_VALUE - 1_000_000_000L;
+    private final ManualTime manualTime = new ManualTime();
+    private final Time time = Clocks.overflowingAfter(Duration.ofSeconds(1), manualTime);
     private long index;
     private Optional<Runnable> timer = Optional.empty();
     private long wakeupAt;
 
     DispatcherFixture(String pools, List<ChangeKind> events, int maxInFlight) {
-        outbox = new Outbox(() -> nanos);
+        outbox = new Outbox(time);
         settings = new WebhookSettings(
                 NAME.value(),
                 URI.create("http://localhost:1/secret-path"),
@@ -93,11 +97,11 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
         return new WebhookDispatcher(
                 settings,
                 outbox,
-                new WebhookClient("c1", NAME, this, this, this, () -> nanos),
+                new WebhookClient("c1", NAME, this, this, this, time),
                 Runnable::run,
                 this,
-                () -> nanos,
-                new Backoff(new Random(1)));
+                new Backoff(new Random(1)),
+                time);
     }
 
     void lead() {
@@ -169,9 +173,9 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     }
 
     /** Advances the clock, and runs the timer's task if it is due. */
-    void advance(Duration time) {
-        nanos += time.toNanos();
-        if (timer.isPresent() && wakeupAt - nanos <= 0) {
+    void advance(Duration duration) {
+        manualTime.advance(duration);
+        if (timer.isPresent() && wakeupAt - time.nanoTime() <= 0) {
             Runnable task = timer.get();
             timer = Optional.empty();
             task.run();
@@ -180,7 +184,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
 
     /** Time until the timer fires; empty: never. */
     Optional<Duration> timeToWakeup() {
-        return timer.map(set -> Duration.ofNanos(wakeupAt - nanos));
+        return timer.map(set -> Duration.ofNanos(wakeupAt - time.nanoTime()));
     }
 
     Stream<String> metered(String begin) {
@@ -190,7 +194,7 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
     @Override
     public void after(long in, Runnable task) {
         timer = Optional.of(task);
-        wakeupAt = nanos + in;
+        wakeupAt = time.nanoTime() + in;
     }
 
     @Override

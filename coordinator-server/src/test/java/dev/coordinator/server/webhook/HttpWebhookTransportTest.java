@@ -1,7 +1,9 @@
 package dev.coordinator.server.webhook;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
@@ -11,6 +13,7 @@ import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,7 +56,8 @@ final class HttpWebhookTransportTest {
 
     private Optional<Path> headersFile = Optional.empty();
     private final ExecutorService executor = Executors.newFixedThreadPool(2);
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ManualTime time = new ManualTime().setWallClock(Instant.ofEpochMilli(NOW_MILLIS));
+    private final ScheduledExecutorService timer = time.newScheduler(Thread::new);
 
     @AfterEach
     void stop() {
@@ -204,9 +210,13 @@ final class HttpWebhookTransportTest {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             URI url = URI.create("http://127.0.0.1:" + silent.getLocalPort() + "/secret-path");
 
-            DeliveryResult deliveryResult = send(sender(url, Duration.ofMillis(300), secret("s", NEW)));
+            CompletableFuture<DeliveryResult> deliveryResult = begin(sender(url, secret("s", NEW)));
 
-            assertThat(deliveryResult).isEqualTo(DeliveryResult.noResponse("no response in time"));
+            assertThat(time.advanceToNextTimer()).isEqualTo(PATIENCE);
+
+            assertThat(deliveryResult)
+                    .succeedsWithin(PATIENCE)
+                    .isEqualTo(DeliveryResult.noResponse("no response in time"));
         }
     }
 
@@ -217,12 +227,16 @@ final class HttpWebhookTransportTest {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write('x');
             exchange.getResponseBody().flush();
-            end.orTimeout(30, TimeUnit.SECONDS).exceptionally(late -> null).join();
+            end.join();
         })) {
-            DeliveryResult deliveryResult = send(sender(receiver.url(), Duration.ofSeconds(4), secret("s", NEW)));
-            end.complete(null);
+            CompletableFuture<DeliveryResult> deliveryResult = begin(sender(receiver.url(), secret("s", NEW)));
+            await().until(HttpWebhookTransportTest::isBodyBeingRead);
 
-            assertThat(deliveryResult).isEqualTo(DeliveryResult.ofStatus(200, Duration.ZERO));
+            time.advanceToNextTimer();
+
+            assertThat(deliveryResult).succeedsWithin(PATIENCE).isEqualTo(DeliveryResult.ofStatus(200, Duration.ZERO));
+        } finally {
+            end.complete(null);
         }
     }
 
@@ -256,7 +270,7 @@ final class HttpWebhookTransportTest {
     }
 
     private HttpWebhookTransport trusting(URI url, Path ca) throws Exception {
-        return sender(url, Optional.of(ca), Duration.ofSeconds(30), secret("s", NEW));
+        return sender(url, Optional.of(ca), secret("s", NEW));
     }
 
     private Duration asked(String retryAfter) throws Exception {
@@ -268,26 +282,32 @@ final class HttpWebhookTransportTest {
         }
     }
 
+    /** Only the stack of the sending thread shows that it has received the status. */
+    private static boolean isBodyBeingRead() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("readBody"));
+    }
+
     private static AttemptOutcome verdict(int status) {
         return DeliveryResult.ofStatus(status, Duration.ZERO).verdict();
     }
 
     private static DeliveryResult send(HttpWebhookTransport sender) throws Exception {
+        return begin(sender).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static CompletableFuture<DeliveryResult> begin(HttpWebhookTransport sender) {
         CompletableFuture<DeliveryResult> deliveryResult = new CompletableFuture<>();
         sender.send(DELIVERY, deliveryResult::complete);
-        return deliveryResult.get(60, TimeUnit.SECONDS);
+        return deliveryResult;
     }
 
     private HttpWebhookTransport sender(URI url, Path... secrets) throws ConfigurationException {
-        return sender(url, Duration.ofSeconds(30), secrets);
+        return sender(url, Optional.empty(), secrets);
     }
 
-    private HttpWebhookTransport sender(URI url, Duration timeout, Path... secrets) throws ConfigurationException {
-        return sender(url, Optional.empty(), timeout, secrets);
-    }
-
-    private HttpWebhookTransport sender(URI url, Optional<Path> ca, Duration timeout, Path... secrets)
-            throws ConfigurationException {
+    private HttpWebhookTransport sender(URI url, Optional<Path> ca, Path... secrets) throws ConfigurationException {
         WebhookSettings settings = new WebhookSettings(
                 "pager",
                 url,
@@ -295,13 +315,13 @@ final class HttpWebhookTransportTest {
                 List.of(),
                 List.of(secrets),
                 ca,
-                timeout,
+                PATIENCE,
                 Duration.ofHours(1),
                 1,
                 true,
                 headersFile,
                 WebhookSettings.BodyFormat.EVENT);
-        return new HttpWebhookTransport(settings, executor, timer, () -> NOW_MILLIS, "1.2.3");
+        return new HttpWebhookTransport(settings, executor, timer, "1.2.3", time);
     }
 
     private Path secret(String name, byte[] bytes) throws IOException {

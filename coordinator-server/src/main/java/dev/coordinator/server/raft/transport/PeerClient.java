@@ -15,6 +15,7 @@ import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -23,6 +24,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +47,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>JRaft connects while it holds the lock of its node. When connecting blocked for a second per peer, with two of
  * five nodes silently cut off, there was no leader for a minute. A candidate therefore waits at most
- * {@value #MAX_SYNC_WAIT_MILLIS} ms for each peer.
+ * {@link #MAX_SYNC_WAIT} for each peer.
  */
 public final class PeerClient implements RpcClient {
 
@@ -58,7 +60,7 @@ public final class PeerClient implements RpcClient {
     public static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
-    private static final long MAX_SYNC_WAIT_MILLIS = 50;
+    private static final Duration MAX_SYNC_WAIT = Duration.ofMillis(50);
     private static final int CONNECT_MILLIS = 1000;
     private static final int MAX_CONNECTORS = 64;
     private static final int THREADS = 4;
@@ -82,6 +84,7 @@ public final class PeerClient implements RpcClient {
                     .setNameFormat("raft-dial-%d")
                     .build());
 
+    private final Time time;
     private final EventLoops eventLoops = EventLoops.start("raft-out", THREADS);
     private final ConcurrentMap<Endpoint, CompletableFuture<Void>> attempts = new ConcurrentHashMap<>();
     /** By address of the peer. */
@@ -92,6 +95,10 @@ public final class PeerClient implements RpcClient {
     private Optional<PeerTls> tls = Optional.empty();
     private Function<Object, CompletableFuture<Boolean>> permission = request -> ALLOWED;
     private volatile boolean closed;
+
+    public PeerClient(Time time) {
+        this.time = time;
+    }
 
     /** Sets how peer names are resolved to addresses. To be called before the first request. */
     public void resolveAddressesWith(Function<Endpoint, Optional<Endpoint>> newResolver) {
@@ -105,7 +112,7 @@ public final class PeerClient implements RpcClient {
 
     /** Enables TLS: peers must authenticate before anything is sent to them. To be called before the first request. */
     public void enableTls(ListenerTls listener) {
-        tls = Optional.of(PeerTls.forClient(listener));
+        tls = Optional.of(PeerTls.forClient(listener, time));
     }
 
     @Override
@@ -147,8 +154,7 @@ public final class PeerClient implements RpcClient {
         if (pauseMillis == 0) {
             attempts.remove(peer);
         } else {
-            CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
-                    .execute(() -> attempts.remove(peer));
+            var unused = time.schedule(Duration.ofMillis(pauseMillis), () -> attempts.remove(peer));
         }
     }
 
@@ -190,7 +196,7 @@ public final class PeerClient implements RpcClient {
     private boolean awaitAuthentication(Channel channel) throws InterruptedException {
         try {
             return tls.isEmpty()
-                    || PeerAuthHandler.authenticated(channel).get(PeerTls.HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
+                    || time.get(PeerAuthHandler.authenticated(channel), Duration.ofMillis(PeerTls.HANDSHAKE_MILLIS));
         } catch (TimeoutException | ExecutionException failed) {
             return false;
         }
@@ -292,9 +298,9 @@ public final class PeerClient implements RpcClient {
         return connection.orElseThrow(() -> new RemotingException("not connected to " + peer + " yet"));
     }
 
-    private static void awaitBriefly(CompletableFuture<Void> attempt) throws InterruptedException {
+    private void awaitBriefly(CompletableFuture<Void> attempt) throws InterruptedException {
         try {
-            attempt.get(MAX_SYNC_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            time.get(attempt, MAX_SYNC_WAIT);
         } catch (TimeoutException | ExecutionException notYetConnected) {
             return; // The caller checks the connection next.
         }

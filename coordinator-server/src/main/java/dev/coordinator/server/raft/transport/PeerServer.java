@@ -13,6 +13,7 @@ import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
+import dev.coordinator.time.Time;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -62,7 +63,7 @@ public final class PeerServer implements RpcServer {
     /** Longer than the interval of the peers' keepalives. */
     private static final int MAX_IDLE_SECONDS = 4 * PeerClient.KEEPALIVE_SECONDS;
 
-    private static final RateLimiter LOG_LIMIT = RateLimiter.ofLogLines();
+    private final RateLimiter logLimiter;
 
     private final InetSocketAddress address;
     private final Map<PeerRpc, RpcProcessor<?>> processors = new EnumMap<>(PeerRpc.class);
@@ -85,10 +86,11 @@ public final class PeerServer implements RpcServer {
      * @param hosts verifies the hosts in their certificates
      * @param meter runs for each rejected peer
      */
-    public PeerServer(Endpoint bind, Optional<ListenerTls> tls, PeerHostVerifier hosts, Runnable meter) {
+    public PeerServer(Endpoint bind, Optional<ListenerTls> tls, PeerHostVerifier hosts, Runnable meter, Time time) {
         this.address = new InetSocketAddress(bind.getIp(), bind.getPort());
         this.hosts = hosts;
-        this.tls = tls.map(ours -> PeerTls.forServer(ours, this::isAdmitted, meter));
+        this.logLimiter = RateLimiter.ofLogLines(time);
+        this.tls = tls.map(ours -> PeerTls.forServer(ours, this::isAdmitted, meter, time));
     }
 
     private boolean isAdmitted(X509Certificate certificate) {
@@ -262,7 +264,7 @@ public final class PeerServer implements RpcServer {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (!isOrdinaryDisconnect(cause) && LOG_LIMIT.tryAcquire()) {
+            if (!isOrdinaryDisconnect(cause) && logLimiter.tryAcquire()) {
                 LOG.warn("event=peer-cut-off remote={} why=\"{}\"", channel.remoteAddress(), cause.getMessage());
             }
             close();

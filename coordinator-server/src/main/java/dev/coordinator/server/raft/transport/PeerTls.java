@@ -9,6 +9,7 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
+import dev.coordinator.time.Time;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,11 +40,13 @@ public final class PeerTls {
     private final SslContext context;
     private final Predicate<X509Certificate> isExpected;
     private final Runnable onRejected;
+    private final RateLimiter logLimiter;
 
-    private PeerTls(SslContext context, Predicate<X509Certificate> isExpected, Runnable onRejected) {
+    private PeerTls(SslContext context, Predicate<X509Certificate> isExpected, Runnable onRejected, Time time) {
         this.context = context;
         this.isExpected = isExpected;
         this.onRejected = onRejected;
+        this.logLimiter = RateLimiter.ofLogLines(time);
     }
 
     /**
@@ -52,13 +55,14 @@ public final class PeerTls {
      * @param isExpected whether a certificate is that of a node
      * @param onRejected runs for each rejected peer
      */
-    public static PeerTls forServer(ListenerTls tls, Predicate<X509Certificate> isExpected, Runnable onRejected) {
-        return new PeerTls(tls.serverContext(List.of()), isExpected, onRejected);
+    public static PeerTls forServer(
+            ListenerTls tls, Predicate<X509Certificate> isExpected, Runnable onRejected, Time time) {
+        return new PeerTls(tls.serverContext(List.of()), isExpected, onRejected, time);
     }
 
     /** No check of the host: TLS itself compares the certificate with the address that was called. */
-    static PeerTls forClient(ListenerTls tls) {
-        return new PeerTls(tls.clientContext(), certificate -> true, () -> {});
+    static PeerTls forClient(ListenerTls tls, Time time) {
+        return new PeerTls(tls.clientContext(), certificate -> true, () -> {}, time);
     }
 
     /** Adds TLS to a connection that this node accepted. */
@@ -79,7 +83,7 @@ public final class PeerTls {
         pipeline.addLast(
                 new AwaitingFirstByte(),
                 handler,
-                new PeerAuthHandler(handler, CertificateRoles.RAFT_PEER, isExpected, onRejected));
+                new PeerAuthHandler(handler, CertificateRoles.RAFT_PEER, isExpected, onRejected, logLimiter));
     }
 
     /** Marker that is in the pipeline until the other side has sent something. */
@@ -105,7 +109,6 @@ public final class PeerTls {
                 AttributeKey.valueOf("coordinator-peer-authenticated");
 
         /** Limits the log lines, because every connection to the port could cause one. */
-        private static final RateLimiter LOG_LIMIT = RateLimiter.ofLogLines();
 
         /** Quota of connections that have not authenticated yet, so that they do not displace authenticated peers. */
         private static final FairQuota UNAUTHENTICATED = new FairQuota(1_000);
@@ -115,17 +118,24 @@ public final class PeerTls {
         private final String role;
         private final Predicate<X509Certificate> isExpected;
         private final Runnable onRejected;
+        private final RateLimiter logLimiter;
         private boolean rejected;
 
         /**
          * @param isExpected whether to accept a certificate that has the role
          * @param onRejected runs for each rejected peer
          */
-        PeerAuthHandler(SslHandler tls, String role, Predicate<X509Certificate> isExpected, Runnable onRejected) {
+        PeerAuthHandler(
+                SslHandler tls,
+                String role,
+                Predicate<X509Certificate> isExpected,
+                Runnable onRejected,
+                RateLimiter logLimiter) {
             this.tls = tls;
             this.role = role;
             this.isExpected = isExpected;
             this.onRejected = onRejected;
+            this.logLimiter = logLimiter;
         }
 
         /**
@@ -215,7 +225,7 @@ public final class PeerTls {
             }
             rejected = true;
             onRejected.run();
-            if (LOG_LIMIT.tryAcquire()) {
+            if (logLimiter.tryAcquire()) {
                 LOG.warn(
                         "event=peer-refused remote={} why=\"{}\"",
                         context.channel().remoteAddress(),
