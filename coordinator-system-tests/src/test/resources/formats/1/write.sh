@@ -52,6 +52,24 @@ operate() { # PATH [MORE]
 
 "$server" bootstrap --config "$work/node.yaml"
 
+# Since 1.0.0: a pool with checkpoints, one with a stated lease, and one with the record of a finished job.
+newer_features() { # SUFFIX of the pools
+  "$ctl" checkpoint --help >/dev/null 2>&1 || return 0
+  local epoch
+  settings "saved$1"
+  check_in "saved$1" a
+  epoch=$(curl -fsS "$url/pools/saved$1" | jq .pool.primary.epoch)
+  check_in "saved$1" a "\"checkpointWrite\": {\"epoch\": $epoch, \"values\": {\"offset\": \"5000\", \"city\": \"Zürich\"}}"
+  check_in "stated$1" a '"leaseTtlMs": "7200000"'
+  settings "job$1"
+  "$ctl" run --pool "job$1" --id a --state-dir "$work/state" --schedule '*/2 * * * * *' -- true >>"$out/run.log" 2>&1 &
+  second=$!
+  timeout 60 bash -c "until curl -fsS '$url/pools/job$1' | grep -q JOB_RESULT_OK; do sleep 0.2; done"
+  kill "$second"
+  wait "$second" || true
+  second=
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -82,6 +100,7 @@ request DELETE pools/gone
 settings deleted
 check_in deleted a
 request DELETE pools/deleted
+newer_features ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -112,6 +131,7 @@ request POST pools/superseded/instances/a:checkIn '{"incarnation": "8", "seq": "
 check_in held b '"address": "10.0.0.2:81", "priority": 6, "labels": {"zone": "z2"}'
 operate held/instances/a:cordon '"forMs": "86400000"'
 request PATCH pools/untouched/settings '{"minCandidates": 2}'
+newer_features -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"
@@ -131,11 +151,12 @@ responses() { # PATH...
   local pool path
   for pool in $(curl -fsS "$url/pools" | jq -r '.pools[].name'); do
     set -- "$@" "/v1/pools/$pool/instances" "/v1/pools/$pool/history?limit=1000"
+    ! curl -fs -o /dev/null "$url/pools/$pool/checkpoints" || set -- "$@" "/v1/pools/$pool/checkpoints"
   done
   for path; do
     curl -fsS "http://127.0.0.1:7402$path" | jq --arg path "$path" '{($path): del(.logIndex)}'
   done | jq -s --indent 1 'add | walk(if type == "object" then
-    del(.leaseRemainingMs, .remainingMs, .lastCheckInAgoMs, .liveForMs, .callOffInMs, .grantsNothingForMs)
+    del(.leaseRemainingMs, .remainingMs, .lastCheckInAgoMs, .liveForMs, .callOffInMs, .grantsNothingForMs, .overdue)
     | if .cause == "CHANGE_CAUSE_RECOVERED" then del(.time) else . end else . end)'
 }
 start

@@ -45,17 +45,26 @@ final class FirstRulesTest {
     /** {@code rules-2.sha256} has the results of release 0.2.0. Never write it again. */
     @Test
     void version2GivesTheSameStatesAsTheSecondRelease() throws IOException {
-        assertThat(digestsOfVersion2())
+        assertThat(digestsUnder(RulesVersion.V2))
                 .hasSizeGreaterThan(100)
                 .isEqualTo(new String(resource("rules-2.sha256").readAllBytes(), StandardCharsets.US_ASCII)
                         .lines()
                         .toList());
     }
 
-    static List<String> digestsOfVersion2() throws IOException {
+    /** {@code rules-3.sha256} has the results of release 1.0.0. Never write it again. */
+    @Test
+    void version3GivesTheSameStatesAsTheThirdRelease() throws IOException {
+        assertThat(digestsUnder(RulesVersion.V3))
+                .hasSizeGreaterThan(100)
+                .isEqualTo(new String(resource("rules-3.sha256").readAllBytes(), StandardCharsets.US_ASCII)
+                        .lines()
+                        .toList());
+    }
+
+    static List<String> digestsUnder(RulesVersion version) throws IOException {
         LogEntry raise = new LogEntry(
-                new LeaseStateMachine.EntryTimestamp(ClusterTime.ZERO, 0),
-                List.of(new Command.RaiseRules(RulesVersion.V2)));
+                new LeaseStateMachine.EntryTimestamp(ClusterTime.ZERO, 0), List.of(new Command.RaiseRules(version)));
         List<String> digests = new ArrayList<>();
         for (List<byte[]> log : logs()) {
             log.add(0, LogEntryCodec.encode(raise));

@@ -19,6 +19,7 @@ import dev.coordinator.server.node.ProcessFailStop;
 import dev.coordinator.server.node.ServerExitStatus;
 import dev.coordinator.server.webhook.Receiver;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -45,12 +46,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the first and the second release stored and said: the present release must read it and say the same. */
+/** What each earlier release stored and said: the present release must read it and say the same. */
 final class FirstFormatIT {
 
     private static final String FIXTURES = "/formats/";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Timeouts.PATIENCE;
 
     @TempDir
     Path folder;
@@ -73,7 +74,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void aNodeContinuesFromTheDataFolder(int release) throws Exception {
         unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
@@ -83,13 +84,13 @@ final class FirstFormatIT {
                 assertResponses(release + "/started.json");
                 await().atMost(PATIENCE).until(() -> grants(pager).equals(undeliveredGrants(release)));
                 assertThat(get("/metrics").body().lines()).containsAll(lines(release + "/metrics.txt"));
-                assertThat(writeAfterFinalizing()).doesNotContain("\"mayBeOld\":true");
+                assertThat(writeAfterFinalizing(release)).doesNotContain("\"mayBeOld\":true");
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void aBackupIsRestored(int release) throws Exception {
         unpack(release);
         String backup = folder.resolve("state.backup").toString();
@@ -101,13 +102,30 @@ final class FirstFormatIT {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             assertResponses(release + "/restored.json");
             post("/v1/pools/held:failOver", "{'to': 'b', 'unsafeNow': true}");
-            assertThat(writeAfterFinalizing()).contains("\"mayBeOld\":true");
+            assertThat(writeAfterFinalizing(release)).contains("\"mayBeOld\":true");
+        }
+    }
+
+    @Test
+    void aStatedLeaseStaysTheChoiceOfTheApplication() throws Exception {
+        unpack(3);
+        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            for (String pool : List.of("stated", "stated-in-log")) {
+                assertThat(get("/v1/pools/" + pool).body()).contains("\"leaseTtlMs\":\"7200000\"");
+
+                post(
+                        "/v1/pools/" + pool + "/instances/a:checkIn",
+                        "{'incarnation': 7, 'seq': 5000, 'leaseTtlMs': 9000000}");
+
+                assertThat(get("/v1/pools/" + pool).body()).contains("\"leaseTtlMs\":\"9000000\"");
+            }
         }
     }
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
         unpack(release);
         try (InputStream present =
@@ -190,17 +208,20 @@ final class FirstFormatIT {
     }
 
     /**
-     * The primary of pool {@code held} writes a checkpoint, which needs the upgrade to be finalized.
+     * The primary of pool {@code held} writes a checkpoint, which needs the upgrade from the first two releases
+     * to be finalized.
      *
      * @return the checkpoints of the pool just before the write
      */
-    private String writeAfterFinalizing() throws Exception {
+    private String writeAfterFinalizing(int release) throws Exception {
         String checkIn = "/v1/pools/held/instances/b:checkIn";
         JsonObject primary = JsonParser.parseString(post(checkIn, "{'incarnation': 7, 'seq': 5000}"))
                 .getAsJsonObject();
         String write = "{'incarnation': 7, 'seq': %d, 'checkpointWrite': {'epoch': %s, 'values': {'cursor': '1'}}}";
-        assertThat(post(checkIn, write.formatted(5001, primary.get("epoch"))))
-                .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED");
+        if (release < 3) {
+            assertThat(post(checkIn, write.formatted(5001, primary.get("epoch"))))
+                    .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED");
+        }
         post("/v1/cluster:finalizeUpgrade", "{}");
         String before =
                 JsonParser.parseString(get("/v1/pools/held/checkpoints").body()).toString();
@@ -252,7 +273,9 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        return IntStream.rangeClosed(release == 1 ? 1 : 4, 13).boxed().collect(Collectors.toSet());
+        return IntStream.rangeClosed(release == 2 ? 4 : 1, release < 3 ? 13 : 19)
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     /** Epochs of the grants that the receiver was notified of. */
