@@ -1,9 +1,15 @@
 package dev.coordinator.testing;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -14,8 +20,8 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Extension for all tests: sets how long a test waits for another thread, and prints all threads if it waits in vain.
- * JUnit finds it by its service file.
+ * Extension for all tests: sets how long a test waits for another thread, and prints all threads if it waits in vain,
+ * also those of the nodes and commands that it has started. JUnit finds it by its service file.
  */
 public final class Timeouts implements InvocationInterceptor {
 
@@ -23,6 +29,10 @@ public final class Timeouts implements InvocationInterceptor {
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final int MAX_CAUSES = 20;
+    private static final int MAX_CHILDREN = 8;
+
+    /** A process that the test has suspended never responds. */
+    private static final int DUMP_SECONDS = 5;
 
     public Timeouts() {
         Awaitility.setDefaultTimeout(PATIENCE);
@@ -76,13 +86,39 @@ public final class Timeouts implements InvocationInterceptor {
         return dump.toString();
     }
 
+    private static String threadsOfChildren() throws IOException, InterruptedException {
+        List<ProcessHandle> jvms = ProcessHandle.current()
+                .descendants()
+                .filter(process -> process.info().command().orElse("").endsWith("/java"))
+                .limit(MAX_CHILDREN)
+                .toList();
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        StringBuilder dumps = new StringBuilder();
+        for (ProcessHandle jvm : jvms) {
+            Path output = Files.createTempFile("threads", ".txt");
+            try {
+                Process dump = new ProcessBuilder(jcmd, Long.toString(jvm.pid()), "Thread.print")
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+                if (!dump.waitFor(DUMP_SECONDS, TimeUnit.SECONDS)) {
+                    dump.destroyForcibly().waitFor();
+                }
+                dumps.append("\nThreads of process ").append(Files.readString(output, StandardCharsets.ISO_8859_1));
+            } finally {
+                Files.delete(output);
+            }
+        }
+        return dumps.toString();
+    }
+
     private static void explainTimeout(Invocation<Void> invocation, ExtensionContext context) throws Throwable {
         try {
             invocation.proceed();
         } catch (Throwable failure) {
             if (isTimeout(failure)) {
                 System.err.println(context.getRequiredTestClass().getSimpleName() + " " + context.getDisplayName()
-                        + " timed out: " + failure.getMessage() + "\nThreads:\n" + threadDump());
+                        + " timed out: " + failure.getMessage() + "\nThreads:\n" + threadDump() + threadsOfChildren());
             }
             throw failure;
         }

@@ -10,6 +10,7 @@ import dev.coordinator.cli.run.SkewedRun;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.testing.JobLedger;
+import dev.coordinator.v1.NodeRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A job that is due every two seconds, under three {@code coordctl run} with skewed clocks and three nodes. One fault of
  * each kind, or {@code -Djobs.faults} in random order.
  */
+@Tag("jobs")
 final class JobFaultsIT {
 
     private static final String POOL = "ticks";
@@ -90,7 +94,7 @@ final class JobFaultsIT {
         }
         Collections.shuffle(faults, random);
         for (Fault fault : faults) {
-            pass(random.nextInt(200));
+            awaitEvents(random.nextInt(3)); // So faults hit before, during and after a run.
             inject(fault);
         }
         awaitFinishedRun();
@@ -130,7 +134,7 @@ final class JobFaultsIT {
             }
             case FREEZE -> {
                 ClusterFixture.signal("STOP", process.pid());
-                pass(random.nextInt(TTL_MILLIS * 5 / 4));
+                awaitLeaseShorterThan(random.nextInt(TTL_MILLIS * 5 / 4) - TTL_MILLIS / 4, before);
                 ClusterFixture.signal("CONT", process.pid());
             }
             case SWITCHOVER -> succeed("switchover", POOL, "--yes");
@@ -150,7 +154,7 @@ final class JobFaultsIT {
             cluster.nodes().launchMissing();
         } else {
             cluster.nodes().process(node).signal("STOP");
-            pass(1_300);
+            await("a leader other than n" + node).until(() -> hasLeaderOtherThan(node));
             cluster.nodes().process(node).signal("CONT");
         }
     }
@@ -200,9 +204,29 @@ final class JobFaultsIT {
                 .getAsJsonObject("pool");
     }
 
-    /** Lets a fault last. */
-    private static void pass(int millis) {
-        await().pollDelay(Duration.ofMillis(millis)).atMost(PATIENCE).until(() -> true);
+    /** Waits until this many runs have started or ended. */
+    private void awaitEvents(int count) throws IOException {
+        int known = Files.readAllLines(events()).size();
+        await(count + " more events").until(() -> Files.readAllLines(events()).size() >= known + count);
+    }
+
+    /** Waits until the lease of a frozen primary has less time left. With a negative time, until it has ended. */
+    private void awaitLeaseShorterThan(int millis, JsonObject frozen) {
+        await("a lease of less than " + millis + " ms")
+                .until(
+                        this::pool,
+                        pool -> !pool.has("primary")
+                                || !pool.getAsJsonObject("primary").get("epoch").equals(frozen.get("epoch"))
+                                || pool.get("leaseRemainingMs").getAsLong() < millis);
+    }
+
+    private boolean hasLeaderOtherThan(int node) {
+        return IntStream.range(0, 3)
+                .filter(other -> other != node)
+                .anyMatch(other -> cluster.nodes()
+                        .status(other)
+                        .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
+                        .isPresent());
     }
 
     private Path events() {

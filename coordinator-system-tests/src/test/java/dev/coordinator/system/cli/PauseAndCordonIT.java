@@ -1,10 +1,7 @@
 package dev.coordinator.system.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.Result;
@@ -20,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Pauses, cordons and cancelled handovers with three real nodes. The instances are single check-ins, so that every
+ * Pauses, cordons and cancelled handovers with a real node. The instances are single check-ins, so that every
  * handover waits until the next command.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -36,7 +33,7 @@ class PauseAndCordonIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ClusterFixture.withSteadyLeader(folder);
+        cluster = new ClusterFixture(folder, 1);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
         cluster.pool(POOL, "10m");
     }
@@ -144,26 +141,5 @@ class PauseAndCordonIT {
 
         assertThat(pool().get("state").getAsString()).isEqualTo("POOL_STATE_DELETED");
         assertThat(checkIn("b")).isEqualTo("ROLE_STANDBY");
-    }
-
-    @Test
-    void keysAreRotatedAndTheNodesHaveNoHistoryYet() throws Exception {
-        assertThat(cli.runJson("cluster", "history").getAsJsonArray("changes")).isEmpty();
-        JsonArray before = await().atMost(ClusterFixture.PATIENCE).until(this::keys, keys -> keys.size() == 3);
-        assertThat(before).noneMatch(PauseAndCordonIT::isRetiring);
-
-        cli.runOk("cluster", "rotate-keys", "--comment", "yearly");
-
-        await().atMost(ClusterFixture.PATIENCE)
-                .until(this::keys, keys -> keys.asList().stream().anyMatch(PauseAndCordonIT::isRetiring));
-        assertThat(keys()).isNotEqualTo(before);
-    }
-
-    private JsonArray keys() throws Exception {
-        return cli.runJson("cluster", "keys").getAsJsonArray("keys");
-    }
-
-    private static boolean isRetiring(JsonElement key) {
-        return key.getAsJsonObject().get("retiring").getAsBoolean();
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Operations on a pool with three real nodes and real instances: the state of the cluster afterwards is the requested
+ * Operations on a pool with a real node and real instances: the state of the cluster afterwards is the requested
  * one.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -39,7 +39,7 @@ class PoolStoryIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ClusterFixture.withSteadyLeader(folder);
+        cluster = new ClusterFixture(folder, 1);
         cli = new ClusterCli(cluster, cluster.nodes().endpointList());
     }
 

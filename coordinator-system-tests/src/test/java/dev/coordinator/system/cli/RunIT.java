@@ -37,6 +37,9 @@ class RunIT {
     private static final double LEASE = 7.2;
     private static final String STUBBORN = "stubborn";
 
+    /** Quoted for bash. */
+    private static final String COORDCTL = "'" + ClusterFixture.BIN.resolve("coordctl") + "'";
+
     /** A stubborn program uses all of this time, and a second run waits as long for the program of the first. */
     private static final String SHORT_STOP = "--stop-timeout=1s";
 
@@ -290,8 +293,7 @@ class RunIT {
                         + cluster.file("%s");
 
         assertThat(inBash(caller.formatted("", "without"))).isZero();
-        String run = ClusterFixture.BIN.resolve("coordctl") + " run --stdin --pool " + pool + "-2 --id a --state-dir "
-                + cluster.state() + " --";
+        String run = COORDCTL + " run --stdin --pool " + pool + "-2 --id a --state-dir " + cluster.state() + " --";
         assertThat(inBash(caller.formatted(run, "with"))).isZero();
 
         assertThat(Files.readString(cluster.file("with"), ISO_8859_1))
@@ -307,8 +309,7 @@ class RunIT {
         cluster.awaitProgram(pool, 0);
 
         String pause = " pause " + pool + " --comment @$'Z\\xc3\\xbcrich'";
-        assertThat(inBash("unset LANG LC_CTYPE; LC_ALL=C " + ClusterFixture.BIN.resolve("coordctl") + pause))
-                .isZero();
+        assertThat(inBash("unset LANG LC_CTYPE; LC_ALL=C " + COORDCTL + pause)).isZero();
 
         assertThat(cluster.run("history", pool)).isZero();
         assertThat(cluster.output()).contains("@Z\u00fcrich");

@@ -10,13 +10,15 @@ import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Commands of coordctl for a real cluster. They run in this process, which is quicker, unless the test types or waits.
@@ -142,23 +144,37 @@ public final class ClusterCli {
     private Result type(List<Typed> turns, int columns, String... arguments) throws IOException, InterruptedException {
         Path layout = Files.createTempFile(cluster.file(""), "screen", ".txt");
         Process process = cluster.started(ClusterFixture.withCleanEnvironment(
-                        Map.of("COORDCTL_ENDPOINTS", endpoints, "TERM", "xterm"), onTerminal(columns, arguments))
+                        Map.of("COORDCTL_ENDPOINTS", endpoints, "TERM", "xterm", "SHELL", "/bin/sh"),
+                        onTerminal(columns, arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(layout.toFile()));
         try (Writer keys = process.outputWriter()) {
             int seen = 0;
             for (Typed turn : turns) {
                 int from = seen;
-                await("'" + turn.after() + "' on the terminal")
-                        .atMost(ClusterFixture.PATIENCE)
-                        .until(() -> Files.readString(layout).indexOf(turn.after(), from) >= 0);
+                awaitOnScreen(
+                        "'" + turn.after() + "'",
+                        layout,
+                        () -> Files.readString(layout).indexOf(turn.after(), from) >= 0);
                 seen = Files.readString(layout).length();
                 keys.write(turn.keys());
                 keys.flush();
             }
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            awaitOnScreen("the end of " + List.of(arguments), layout, () -> !process.isAlive());
         }
         return new Result(process.exitValue(), Files.readString(layout), "");
+    }
+
+    private static void awaitOnScreen(String what, Path screen, Callable<Boolean> condition) throws IOException {
+        try {
+            await().until(condition);
+        } catch (ConditionTimeoutException timeout) {
+            throw new ConditionTimeoutException(
+                    "Waited in vain for " + what + ". The screen shows:\n"
+                            + Files.readString(screen, StandardCharsets.ISO_8859_1)
+                                    .replace("\u001b", "^["),
+                    timeout);
+        }
     }
 
     private static String[] onTerminal(int columns, String... arguments) {
@@ -184,9 +200,7 @@ public final class ClusterCli {
                 ClusterFixture.withCleanEnvironment(Map.of("COORDCTL_ENDPOINTS", endpoints, "TZ", "UTC"), command)
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile()));
-        if (!process.waitFor(60, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-        }
+        awaitOnScreen("the end of " + List.of(command), err, () -> !process.isAlive());
         return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 }
