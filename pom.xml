@@ -97,10 +97,39 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.pages}</test.jit>
     <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
     <test.forks>1</test.forks>
+    <!-- Variables of the caller that must not reach a test, or a program that it starts. -->
+    <test.hidden>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CLASSPATH,http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY,GRPC_PROXY_EXP,LC_ALL,LC_COLLATE,LC_CTYPE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LANGUAGE,TERM,COLUMNS,NO_COLOR,CDPATH,BASH_ENV,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_RUNTIME_DIR,XDG_STATE_HOME,NOTIFY_SOCKET</test.hidden>
+    <test.home>${maven.multiModuleProjectDirectory}/target/home</test.home>
     <!-- Loads the extensions of coordinator-test-support. -->
     <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>
-    <maven.test.skip>false</maven.test.skip>
-    <search.skip>${maven.test.skip}</search.skip>
+    <!-- The tier, as JUnit tag expressions for the classes named *Test and *IT. The profile "full" changes them. -->
+    <unit.tags>!full</unit.tags>
+    <integration.tags>first</integration.tags>
+
+    <!-- The long runs. Each has the tests with its name as a tag, and these options for their JVM. Most generate load
+         on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
+    <run>none</run>
+    <long.skip>true</long.skip>
+    <long.names>benchmarks|console|faults|figures|fuzz|hostile|jobs|membership|model|mutants|peers|scale|screenshots|site|soak|upgrade</long.names>
+    <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
+    <long.console>${test.jit}</long.console>
+    <long.faults>${test.jit}</long.faults>
+    <long.figures>-XX:TieredStopAtLevel=1</long.figures>
+    <long.fuzz>-XX:+UseParallelGC</long.fuzz>
+    <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
+    <long.jobs>${test.jit} -Djobs.faults=200</long.jobs>
+    <long.membership>${test.jit}</long.membership>
+    <long.model>${test.jit}</long.model>
+    <long.mutants>${test.jit}</long.mutants>
+    <long.peers>-XX:+TieredCompilation</long.peers>
+    <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
+    <long.screenshots>${test.jit}</long.screenshots>
+    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.site>
+    <long.soak>-XX:+UseParallelGC</long.soak>
+    <long.upgrade>${test.jit}</long.upgrade>
+
+    <!-- The comparison of the public Java types with 1.0.0. -->
+    <japicmp.skip>true</japicmp.skip>
     <!-- The manual pages of coordctl. -->
     <manual.skip>false</manual.skip>
     <junit.version>5.14.4</junit.version>
@@ -129,6 +158,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
+    <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
     <jdeb.version>1.14</jdeb.version>
     <exec-maven-plugin.version>3.5.1</exec-maven-plugin.version>
     <jib-maven-plugin.version>3.5.2</jib-maven-plugin.version>
@@ -462,6 +492,13 @@
             <forkCount>${test.forks}</forkCount>
             <!-- The same on every file system. -->
             <runOrder>alphabetical</runOrder>
+            <groups>${unit.tags}</groups>
+            <excludedEnvironmentVariables>${test.hidden}</excludedEnvironmentVariables>
+            <environmentVariables>
+              <HOME>${test.home}</HOME>
+              <LANG>C.UTF-8</LANG>
+              <TZ>UTC</TZ>
+            </environmentVariables>
             <properties>
               <configurationParameters>${test.junit}</configurationParameters>
             </properties>
@@ -472,10 +509,75 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
+            <groups>${integration.tags}</groups>
+            <excludedEnvironmentVariables>${test.hidden}</excludedEnvironmentVariables>
+            <environmentVariables>
+              <HOME>${test.home}</HOME>
+              <LANG>C.UTF-8</LANG>
+              <TZ>UTC</TZ>
+            </environmentVariables>
             <properties>
               <configurationParameters>${test.junit}</configurationParameters>
             </properties>
           </configuration>
+          <executions>
+            <execution>
+              <!-- A module that has long runs binds this to a phase. -->
+              <id>long</id>
+              <phase>none</phase>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+              <configuration>
+                <skipTests>${long.skip}</skipTests>
+                <groups>${run}</groups>
+                <includes>
+                  <include>**/*.java</include>
+                </includes>
+                <argLine>${test.jvm} @{long.${run}}</argLine>
+                <forkCount>1</forkCount>
+                <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-long.xml</summaryFile>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>${japicmp-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- Fails if a program that was written or compiled for 1.0.0 could break. -->
+              <id>compatibility</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+                <newVersion>
+                  <file>
+                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                  </file>
+                </newVersion>
+                <parameter>
+                  <accessModifier>protected</accessModifier>
+                  <excludes>
+                    <exclude>dev.coordinator.*.internal</exclude>
+                    <exclude>dev.coordinator.*.shaded</exclude>
+                  </excludes>
+                  <onlyModified>true</onlyModified>
+                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                </parameter>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -724,9 +826,114 @@
   </build>
 
   <profiles>
-    <!-- mvn -B verify -Pquick: the format of all modules, then their tests that start no node processes and don't take
-         long. Without Error Prone and the files of a release. Its classes are in target/quick, so that the complete
-         build compiles and checks them again. -->
+    <!-- mvn -B verify -Pfull: the tests of both tiers, with Error Prone and the comparison with 1.0.0. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+        <integration.tags>any() | none()</integration.tags>
+        <japicmp.skip>false</japicmp.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would keep the classes of a build without Error Prone, and check nothing. -->
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**/*.class</include>
+                        <include>test-classes/**/*.class</include>
+                        <include>generated-test-sources/**/*.java</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <!-- Except "processing", which warns about annotations without a processor, such as JUnit's, and "serial",
+                     which warns about exceptions without a serialVersionUID. Java serialization isn't used. -->
+                <arg>-Xlint:all,-processing,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- JMH calls @Setup methods first, as initializers. Code that it generates isn't checked. -->
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-test-sources/.*</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -Pfull -DskipFirstTier: only the tests that mvn -B verify leaves out. -->
+    <profile>
+      <id>without-first-tier</id>
+      <activation>
+        <property>
+          <name>skipFirstTier</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tags>full</unit.tags>
+        <integration.tags>!first</integration.tags>
+      </properties>
+    </profile>
+
+    <!-- A test that -Dtest or -Dit.test names runs, whatever its tier. -->
+    <profile>
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <integration.tags>any() | none()</integration.tags>
+      </properties>
+    </profile>
+
+    <!-- mvn -B verify -Pquick: the first tier without its test of three nodes, and without the programs and packages.
+         It builds in target/quick, so that it leaves those of another build intact. -->
     <profile>
       <id>quick</id>
       <properties>
@@ -738,8 +945,6 @@
         <jdeb.skip>true</jdeb.skip>
         <manual.skip>true</manual.skip>
         <mdep.skip>true</mdep.skip>
-        <search.skip>true</search.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>
@@ -753,58 +958,58 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+
+    <!-- mvn -B verify -Plong -Drun=NAME: one long run, and no other test. CONTRIBUTING.md describes them. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <long.skip>false</long.skip>
+      </properties>
+      <build>
         <plugins>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
+            <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>format-first</id>
+                <id>name-of-long-run</id>
                 <inherited>false</inherited>
-                <phase>validate</phase>
                 <goals>
-                  <goal>check</goal>
+                  <goal>enforce</goal>
                 </goals>
                 <configuration>
-                  <checkSkip>false</checkSkip>
-                  <java>
-                    <includes>
-                      <include>*/src/*/java/**/*.java</include>
-                    </includes>
-                  </java>
+                  <rules>
+                    <requireProperty>
+                      <property>run</property>
+                      <regex>${long.names}</regex>
+                      <regexMessage>-Plong needs -Drun=${long.names}, but got: ${run}</regexMessage>
+                    </requireProperty>
+                  </rules>
                 </configuration>
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDstringConcat=inline</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <excludes>
-                <exclude>**/*$*</exclude>
-                <!-- Searches through many states, besides those with the tag "search". -->
-                <exclude>**/ModelTest.java</exclude>
-                <exclude>**/fuzz/*.java</exclude>
-                <!-- Groups of Raft nodes, which wait for real timers. -->
-                <exclude>%regex[.*/raft/(ClusterProbe|Damaged.*|DivergedLog|RaftNode|StalledNode|VoterConfiguration)Test.class]</exclude>
-                <!-- Other programs. -->
-                <exclude>**/ClientsTest.java</exclude>
-                <exclude>**/ClientPackagesTest.java</exclude>
-                <exclude>**/AlertRulesTest.java</exclude>
-                <exclude>**/WatchdogTest.java</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
         </plugins>
       </build>
     </profile>
+
+    <!-- Other spellings of the long runs: -DskipTests -Pfaults is -Plong -Drun=faults. -->
+    <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>membership</id><properties><run>membership</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>model</id><properties><run>model</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>peers</id><properties><run>peers</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip></properties></profile>
 
     <!-- All files of a release, in target/release. The image's base must be reachable: see coordinator-image. -->
     <profile>

@@ -54,35 +54,30 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>long</id>
+            <phase>integration-test</phase>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- mvn -B verify -DskipTests -Pmodel: checks the formal model without each rule, and in larger instances, -Dmodel.minutes=N
-         each; prints lines that begin with MODEL. -->
-    <profile>
-      <id>model</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/BrokenModel.java</include>
-                <include>**/LargeModel.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- mvn -B verify -Pmutants -pl coordinator-lease -am: mutation tests of the core; fails unless the scenarios
+    <!-- mvn -B verify -Plong -Drun=mutants -pl coordinator-lease -am: mutation tests of the core; fails unless the scenarios
          detect 90 % of the mutants without random runs. Needs ten minutes on two cores; report in target/pit-reports.
          -->
     <profile>
       <id>mutants</id>
+      <activation>
+        <property>
+          <name>run</name>
+          <value>mutants</value>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
@@ -97,6 +92,7 @@
               </dependency>
             </dependencies>
             <configuration>
+              <skipTests>false</skipTests>
               <targetClasses>
                 <param>dev.coordinator.lease.*</param>
               </targetClasses>
@@ -124,12 +120,6 @@
                 </goals>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
-            </configuration>
           </plugin>
         </plugins>
       </build>

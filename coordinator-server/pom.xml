@@ -373,7 +373,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>search</excludedGroups>
+              <groups>(${unit.tags}) &amp; !search</groups>
             </configuration>
           </execution>
           <execution>
@@ -383,11 +383,19 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${search.skip}</skip>
-              <groups>search</groups>
+              <groups>(${unit.tags}) &amp; search</groups>
               <argLine>${test.jvm} -XX:+UseParallelGC ${test.pages}</argLine>
               <forkCount>2</forkCount>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>long</id>
+            <phase>integration-test</phase>
           </execution>
         </executions>
       </plugin>
@@ -395,40 +403,15 @@
   </build>
 
   <profiles>
-    <!-- mvn -B verify -DskipTests -Psoak -Dsoak.minutes=60 -pl coordinator-server -am: runs the simulation on all cores;
-         prints lines that begin with SOAK. See CONTRIBUTING.md. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <test.jit>-XX:+UseParallelGC</test.jit>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/Soak.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Pfuzz -Dfuzz.minutes=60 -pl coordinator-server -am: runs Jazzer on every decoder, on all cores;
-         prints lines that begin with FUZZ. See CONTRIBUTING.md. -->
+    <!-- Only the long run "fuzz" needs Jazzer. -->
     <profile>
       <id>fuzz</id>
-      <properties>
-        <test.jit>-XX:+UseParallelGC</test.jit>
-      </properties>
+      <activation>
+        <property>
+          <name>run</name>
+          <value>fuzz</value>
+        </property>
+      </activation>
       <dependencies>
         <dependency>
           <groupId>com.code-intelligence</groupId>
@@ -436,53 +419,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/JazzerRun.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- mvn -B verify -DskipTests -Pbenchmarks -pl coordinator-server -am: measures single steps of a node on a JVM with the
-         options of a node; prints lines that begin with BENCHMARK. -Dbenchmarks.pattern=Renewal selects some. All of
-         them need eight minutes. -->
-    <profile>
-      <id>benchmarks</id>
-      <properties>
-        <test.jit>-XX:+UseParallelGC</test.jit>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>false</skipTests>
-              <includes>
-                <include>**/Benchmarks.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipITs>true</skipITs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 [[ ${1:-} == --no-run ]] ||
-    mvn -B verify -DskipTests -Dtools=required -Pconsole -Dconsole.run=ConsoleScreenshots -pl coordinator-system-tests -am
+    mvn -B verify -Dtools=required -Plong -Drun=screenshots -pl coordinator-system-tests -am
 
 for name in failover-{light,dark}{,-narrow} overview-light node-down-dark; do
     pngquant --force --strip --nofs --output "docs/images/console-$name.png" \

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks of the model itself: without any one rule the expected guarantee is violated, and the events that the guarantees
  * are about do happen. Run them after a change of the model, with {@code -Pmodel}.
  */
+@Tag("model")
 final class BrokenModel {
 
     @TempDir

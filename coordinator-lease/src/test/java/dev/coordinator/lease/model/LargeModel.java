@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code mvn -B verify -DskipTests -Pmodel -Dmodel.minutes=10}
  */
+@Tag("model")
 final class LargeModel {
 
     private static final Duration LIMIT = Duration.ofMinutes(Long.getLong("model.minutes", 5));

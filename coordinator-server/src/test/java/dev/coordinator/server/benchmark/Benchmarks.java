@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
@@ -24,6 +25,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
  * nothing. Run {@code mvn -B verify -DskipTests -Pbenchmarks}; {@code benchmarks.pattern} selects some by a part of
  * their names.
  */
+@Tag("benchmarks")
 final class Benchmarks {
 
     private static final Path SCRIPT = Path.of("..", "deploy", "bin", "coordinator-server");

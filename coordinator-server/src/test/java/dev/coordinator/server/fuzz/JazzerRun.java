@@ -12,12 +12,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Fuzzing with Jazzer for a given time: {@code mvn -B verify -DskipTests -Pfuzz -Dfuzz.minutes=60}. Each target has its
  * own process, as many at once as there are cores; {@code fuzz.targets} selects some.
  */
+@Tag("fuzz")
 final class JazzerRun {
 
     private static final Path FOLDER = Path.of("target/fuzz");

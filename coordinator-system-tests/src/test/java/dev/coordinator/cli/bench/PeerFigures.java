@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Ppeers}
  */
+@Tag("peers")
 final class PeerFigures {
 
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 30));

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Psite}
  */
+@Tag("site")
 final class SiteFigures {
 
     private static final Duration RAMP = Duration.ofSeconds(30);

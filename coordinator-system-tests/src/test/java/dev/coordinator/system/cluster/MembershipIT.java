@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three real server processes grow to five and shrink to three others, under about 1,000 check-ins a second and
  * repeated transfers of leadership: no instance loses its lease.
  */
+@Tag("membership")
+@Tag("alone")
 final class MembershipIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

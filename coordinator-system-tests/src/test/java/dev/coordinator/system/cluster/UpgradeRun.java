@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrade of a cluster from an earlier release, back, and forward again, one node after the other and under load: no
  * primary loses its lease, and checkpoints work once the upgrade is finalized. {@code .ci/upgrade} builds the earlier release and runs this test.
  */
+@Tag("upgrade")
 final class UpgradeRun {
 
     private static final Path EARLIER = Path.of(System.getProperty("upgrade.from", "missing: -Dupgrade.from"));

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Time until the console shows its list of 100,000 pools, in a browser with an empty cache. */
+@Tag("console")
 final class ConsoleFigures {
 
     private static final int POOLS = 100_000;

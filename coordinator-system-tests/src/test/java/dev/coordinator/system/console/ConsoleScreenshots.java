@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Screenshots of a failover in a cluster of three nodes, in {@code target/screenshots}. See {@code docs/images/make.sh}. */
+@Tag("screenshots")
 final class ConsoleScreenshots {
 
     private static final Path OUTPUT = Path.of("target", "screenshots");

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The long runs of the profile {@code faults}; {@code docs/operate/reliability.md} lists their options. */
+@Tag("faults")
 final class FaultCampaign {
 
     private static final String RUN = System.getProperty("faults.run", "seeded");

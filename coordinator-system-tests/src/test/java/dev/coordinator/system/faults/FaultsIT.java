@@ -6,10 +6,12 @@ import dev.coordinator.system.faults.check.Property;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fixed runs of every build. {@link FaultCampaign} has the long ones. */
+@Tag("alone")
 final class FaultsIT {
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Primaries that write to a real PostgreSQL are frozen until another has taken over. */
 @EnabledOnOs(OS.LINUX)
+@Tag("alone")
 final class FrozenPrimaryIT {
 
     private static final int MIN_FREEZES = 2;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * moment when two of them listen; with and without TLS between nodes, alternating. Prints the times and asserts
  * nothing.
  */
+@Tag("figures")
 final class ElectionFigures {
 
     private static final int ROUNDS = Integer.getInteger("elections", 10);

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of latencies that users notice, on three real server processes; prints them and asserts none. Run {@code
  * mvn -B verify -DskipTests -Pfigures}.
  */
+@Tag("figures")
 final class Figures {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

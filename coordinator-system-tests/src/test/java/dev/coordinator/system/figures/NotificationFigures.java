@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of notifications to slow receivers: watches that aren't read, and a webhook whose receiver accepts the
  * connection and never responds. Asserts no time.
  */
+@Tag("figures")
 final class NotificationFigures {
 
     private static final int ROUNDS = 500;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Benchmark of a cluster with one sick node: the longest time without an answered check-in. Prints the times and asserts
  * nothing. {@code -Dsickness=HUNG_DISK} selects one kind.
  */
+@Tag("figures")
 final class SicknessFigures {
 
     private static final Duration OBSERVED = Duration.ofSeconds(Integer.getInteger("sickness.seconds", 12));

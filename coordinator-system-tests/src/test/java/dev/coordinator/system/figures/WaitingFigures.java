@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of thousands of connections that wait over HTTP: memory of the node, and latency of check-ins beside them.
  * Asserts no time.
  */
+@Tag("figures")
 final class WaitingFigures {
 
     private static final int WAITERS = 5_000;

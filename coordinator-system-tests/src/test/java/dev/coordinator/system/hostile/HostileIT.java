@@ -13,10 +13,12 @@ import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node with little memory under every kind of hostile traffic, while well-behaved clients keep their leases. */
+@Tag("alone")
 final class HostileIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

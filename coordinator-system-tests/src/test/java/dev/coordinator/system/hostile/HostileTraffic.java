@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of hostile traffic beside a thousand check-ins a second, each of which must be answered, and primaries
  * that must keep their leases. Prints the latencies; asserts only what is guaranteed.
  */
+@Tag("hostile")
 final class HostileTraffic {
 
     private static final int MINUTES = Integer.getInteger("hostile.minutes", 10);

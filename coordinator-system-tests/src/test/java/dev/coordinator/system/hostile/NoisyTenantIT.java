@@ -32,12 +32,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One tenant floods three real nodes with check-ins: no other tenant loses a lease, or waits longer for a new primary.
  */
+@Tag("alone")
 final class NoisyTenantIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
