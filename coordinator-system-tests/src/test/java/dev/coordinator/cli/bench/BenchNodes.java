@@ -9,6 +9,7 @@ import dev.coordinator.client.Endpoint;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.time.Time;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
@@ -75,7 +76,7 @@ final class BenchNodes {
 
     /** Returns a client with this request timeout. */
     ClusterClient connect(Duration timeout) {
-        return new ClusterClient(Endpoint.parseAll(nodes.endpointList()), timeout);
+        return new ClusterClient(Time.system(), Endpoint.parseAll(nodes.endpointList()), timeout);
     }
 
     NodeCluster stage() {

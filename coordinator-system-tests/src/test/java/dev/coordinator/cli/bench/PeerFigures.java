@@ -8,6 +8,7 @@ import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.time.Time;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import java.nio.file.Path;
@@ -168,11 +169,11 @@ final class PeerFigures {
                         new SimulatedInstance(prefix + number % POOLS, Integer.toString(number), System.nanoTime()))
                 .toList();
         try (LoadGenerator loadGenerator =
-                new LoadGenerator(Math.min(CONNECTIONS, inFlight), simulatedInstances, clientFactory)) {
-            loadGenerator.runPhase(LoadPhase.once(inFlight, BenchNodes.PATIENCE), answers -> {});
-            loadGenerator.runPhase(LoadPhase.lasting(WARM_UP, inFlight, Duration.ZERO), answers -> {});
-            LatencyRecorder latencyRecorder =
-                    loadGenerator.runPhase(LoadPhase.lasting(MEASURED, inFlight, Duration.ZERO), answers -> {});
+                new LoadGenerator(Time.system(), Math.min(CONNECTIONS, inFlight), simulatedInstances, clientFactory)) {
+            loadGenerator.runPhase(LoadPhase.once(Time.system(), inFlight, BenchNodes.PATIENCE), answers -> {});
+            loadGenerator.runPhase(LoadPhase.lasting(Time.system(), WARM_UP, inFlight, Duration.ZERO), answers -> {});
+            LatencyRecorder latencyRecorder = loadGenerator.runPhase(
+                    LoadPhase.lasting(Time.system(), MEASURED, inFlight, Duration.ZERO), answers -> {});
             assertThat(latencyRecorder.failures()).isEmpty();
             assertThat(simulatedInstances).allMatch(accepted);
             double perSecond = latencyRecorder.responses() / (double) MEASURED.toSeconds();

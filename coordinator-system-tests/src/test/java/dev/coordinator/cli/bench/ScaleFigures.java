@@ -10,6 +10,7 @@ import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetMetricsRequest;
@@ -83,7 +84,7 @@ final class ScaleFigures {
                         "COORDINATOR_RAFT_SNAPSHOT_INTERVAL",
                         "30s"));
         try {
-            new Site(nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
+            new Site(Time.system(), nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
                     .measure(simulatedInstances);
         } finally {
             nodes.stage().killAll();
@@ -102,12 +103,13 @@ final class ScaleFigures {
             int connections = 4 + instances / INSTANCES_ON_A_CONNECTION;
             LoadGenerator.ClientFactory clientFactory = (worker, loop, responseListener) ->
                     new SessionCheckInClient(BenchNodes.open(leader, worker, loop), loop, responseListener);
-            try (LoadGenerator loadGenerator = new LoadGenerator(connections, simulatedInstances, clientFactory)) {
+            try (LoadGenerator loadGenerator =
+                    new LoadGenerator(Time.system(), connections, simulatedInstances, clientFactory)) {
                 register(loadGenerator);
                 assertThat(simulatedInstances)
                         .as("instances that renew by their handle")
                         .allMatch(SimulatedInstance::hasHandle);
-                loadGenerator.runPhase(LoadPhase.lasting(INTERVAL, IN_FLIGHT, period), answers -> {});
+                loadGenerator.runPhase(LoadPhase.lasting(Time.system(), INTERVAL, IN_FLIGHT, period), answers -> {});
                 steady(loadGenerator);
                 restartFollower(loadGenerator);
             }
@@ -117,7 +119,7 @@ final class ScaleFigures {
         private void register(LoadGenerator loadGenerator) {
             long begin = System.nanoTime();
             LatencyRecorder latencyRecorder =
-                    loadGenerator.runPhase(LoadPhase.once(IN_FLIGHT, REGISTRATION), answers -> {});
+                    loadGenerator.runPhase(LoadPhase.once(Time.system(), IN_FLIGHT, REGISTRATION), answers -> {});
             print("registered %d/s, %d failed", perSecond(latencyRecorder, begin), latencyRecorder.failed());
         }
 
@@ -126,8 +128,8 @@ final class ScaleFigures {
             List<String> before = metricsOfAll();
             double written = bytesWritten();
             long begin = System.nanoTime();
-            LatencyRecorder latencyRecorder =
-                    loadGenerator.runPhase(LoadPhase.lasting(MEASURED, IN_FLIGHT, period), answers -> {});
+            LatencyRecorder latencyRecorder = loadGenerator.runPhase(
+                    LoadPhase.lasting(Time.system(), MEASURED, IN_FLIGHT, period), answers -> {});
             double seconds = (System.nanoTime() - begin) / 1e9;
             print(
                     "%.0f/s answered, %d failed %s, p50 %s, p99 %s, longest %s",
@@ -184,8 +186,8 @@ final class ScaleFigures {
                             .anyMatch(use -> !use.leads() && use.node().equals("n" + node)))
                     .findFirst()
                     .orElseThrow();
-            CompletableFuture<LatencyRecorder> load = CompletableFuture.supplyAsync(() ->
-                    loadGenerator.runPhase(LoadPhase.lasting(ABSENCE.plus(RETURN), IN_FLIGHT, period), answers -> {}));
+            CompletableFuture<LatencyRecorder> load = CompletableFuture.supplyAsync(() -> loadGenerator.runPhase(
+                    LoadPhase.lasting(Time.system(), ABSENCE.plus(RETURN), IN_FLIGHT, period), answers -> {}));
             nodes.stage().kill(follower);
             await().pollDelay(ABSENCE).atMost(BenchNodes.PATIENCE).until(() -> true);
             long due = applied().stream().max(Long::compare).orElseThrow();

@@ -10,6 +10,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.time.Time;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.SslContext;
@@ -123,7 +124,14 @@ final class SiteFigures {
         int instances = SIZES.get(SIZES.size() - 1) - CONNECTED;
         NodeCluster nodes = startNodes();
         try (Site connected = new Site(
-                "site-", CONNECTED, 3, sessions(nodes), Duration.ZERO, Duration.ofSeconds(2), ConnectTurns.USUAL)) {
+                Time.system(),
+                "site-",
+                CONNECTED,
+                3,
+                sessions(nodes),
+                Duration.ZERO,
+                Duration.ofSeconds(2),
+                ConnectTurns.USUAL)) {
             connected.run(PATIENCE, totals -> totals.served() == CONNECTED, part -> {});
             connected.run(WARM_UP, totals -> false, part -> {});
             LatencyRecorder before = connected.run(WARM_UP, totals -> false, part -> {});
@@ -168,11 +176,11 @@ final class SiteFigures {
     }
 
     private static Site start(int instances, SiteInstance.Connector connector, Duration ramp) {
-        return new Site("site-", instances, 3, connector, ramp, AS_ASKED, ConnectTurns.USUAL);
+        return new Site(Time.system(), "site-", instances, 3, connector, ramp, AS_ASKED, ConnectTurns.USUAL);
     }
 
     private static Site storm(int instances, NodeCluster nodes) throws SSLException {
-        return new Site("storm-", instances, 3, sessions(nodes), Duration.ZERO, AS_ASKED, STORM);
+        return new Site(Time.system(), "storm-", instances, 3, sessions(nodes), Duration.ZERO, AS_ASKED, STORM);
     }
 
     private static SiteInstance.Connector sessions(NodeCluster nodes) throws SSLException {

@@ -424,7 +424,7 @@ final class CycleInstanceTest {
         }
 
         private CycleInstance newAgent() {
-            return new CycleInstance(cluster.identify(name), cluster, cluster, messages::add);
+            return new CycleInstance(cluster.time, 0, cluster.identify(name), cluster, messages::add);
         }
 
         void kill() {
@@ -461,7 +461,7 @@ final class CycleInstanceTest {
         }
 
         RoleNotice request() {
-            return agent.checkIn(new CycleReport(name, electable, priority), cluster.millis());
+            return agent.checkIn(new CycleReport(name, electable, priority), cluster.time.nanoTime());
         }
 
         void read(RoleNotice notice) {

@@ -14,6 +14,9 @@ import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Instance;
@@ -22,6 +25,7 @@ import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +33,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The real lease rules for one pool, with a clock and faults that the test controls. */
-final class SimulatedCycleCluster implements CycleCluster, CycleClock {
+final class SimulatedCycleCluster implements CycleCluster {
 
     static final PoolName POOL = new PoolName("jobs");
 
@@ -57,6 +62,24 @@ final class SimulatedCycleCluster implements CycleCluster, CycleClock {
     private final LeaseStateMachine rules = new LeaseStateMachine();
     private final List<CheckInRequest> delayed = new ArrayList<>();
     private long now = 1;
+
+    /** The clock of this cluster, for the adapter. The cluster continues while the adapter sleeps. */
+    final Time time = new ForwardingTime(new ManualTime()) {
+        @Override
+        public long nanoTime() {
+            return TimeUnit.MILLISECONDS.toNanos(now);
+        }
+
+        @Override
+        public Instant instant() {
+            return Instant.ofEpochMilli(now);
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+            SimulatedCycleCluster.this.sleep(duration.toMillis());
+        }
+    };
 
     SimulatedCycleCluster(long ttl, long interval) {
         this.ttl = ttl;
@@ -173,18 +196,11 @@ final class SimulatedCycleCluster implements CycleCluster, CycleClock {
         return new CycleIdentity(POOL.value(), token, token);
     }
 
-    @Override
-    public long millis() {
+    long millis() {
         return now;
     }
 
-    @Override
-    public Instant wall() {
-        return Instant.ofEpochMilli(now);
-    }
-
-    @Override
-    public void sleep(long millis) {
+    void sleep(long millis) {
         long end = now + millis;
         while (now < end) {
             now = Math.min(end, now + 100);

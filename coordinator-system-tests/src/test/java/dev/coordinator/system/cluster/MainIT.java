@@ -10,6 +10,7 @@ import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,7 +40,7 @@ final class MainIT {
     private final List<Integer> ports = FreePorts.draw(3);
 
     static Stream<CommandLine> commands() {
-        return withSubcommands(new CommandLine(new ServerCommand()));
+        return withSubcommands(new CommandLine(new ServerCommand(Time.system())));
     }
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {

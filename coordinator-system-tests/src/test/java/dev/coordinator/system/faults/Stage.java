@@ -14,6 +14,7 @@ import dev.coordinator.system.faults.check.History;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
@@ -282,7 +283,8 @@ final class Stage {
 
     /** Runs a command of coordctl until it succeeds. All commands on a cluster may be repeated. */
     void operate(String... arguments) {
-        CliRunner coordctl = new CliRunner().with("COORDCTL_ENDPOINTS", String.join(",", nodes.endpoints()));
+        CliRunner coordctl =
+                new CliRunner().withTime(Time.system()).with("COORDCTL_ENDPOINTS", String.join(",", nodes.endpoints()));
         if (plan.has(Option.TLS)) {
             coordctl.with("COORDCTL_CA", folder.resolve("ca.crt").toString());
         }

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,10 @@ public final class ClusterCli {
     }
 
     private CliRunner runner() {
-        return new CliRunner().with("COORDCTL_ENDPOINTS", endpoints).withRoot(Path.of("/"));
+        return new CliRunner()
+                .withTime(Time.system())
+                .with("COORDCTL_ENDPOINTS", endpoints)
+                .withRoot(Path.of("/"));
     }
 
     private static Result result(CliRunner runner, String... arguments) {
