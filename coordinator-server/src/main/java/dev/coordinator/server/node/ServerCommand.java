@@ -67,7 +67,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private final Time time;
 
-    ServerCommand(Time time) {
+    public ServerCommand(Time time) {
         this.time = time;
     }
 

@@ -84,7 +84,7 @@ final class ScaleFigures {
                         "COORDINATOR_RAFT_SNAPSHOT_INTERVAL",
                         "30s"));
         try {
-            new Site(Time.system(), nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
+            new Site(nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
                     .measure(simulatedInstances);
         } finally {
             nodes.stage().killAll();
