@@ -128,10 +128,17 @@
     <long.soak>-XX:+UseParallelGC</long.soak>
     <long.upgrade>${test.jit}</long.upgrade>
 
-    <!-- The comparison of the public Java types with 1.0.0. -->
-    <japicmp.skip>true</japicmp.skip>
-    <!-- The manual pages of coordctl. -->
-    <manual.skip>false</manual.skip>
+    <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with 1.0.0. -->
+    <checks.skip>true</checks.skip>
+    <spotless.check.skip>${checks.skip}</spotless.check.skip>
+    <japicmp.skip>${checks.skip}</japicmp.skip>
+    <!-- What no test of the first tier needs: the archive and the .deb, bills of materials, manual pages, and the class
+         data sharing archives. -Pfull builds them, and so does every build without tests. -->
+    <packages.skip>true</packages.skip>
+    <assembly.skipAssembly>${packages.skip}</assembly.skipAssembly>
+    <cyclonedx.skip>${packages.skip}</cyclonedx.skip>
+    <jdeb.skip>${packages.skip}</jdeb.skip>
+    <manual.skip>${packages.skip}</manual.skip>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
@@ -720,6 +727,7 @@
               <goal>enforce</goal>
             </goals>
             <configuration>
+              <skip>${checks.skip}</skip>
               <rules>
                 <banDuplicateClasses>
                   <findAllDuplicates>true</findAllDuplicates>
@@ -826,13 +834,14 @@
   </build>
 
   <profiles>
-    <!-- mvn -B verify -Pfull: the tests of both tiers, with Error Prone and the comparison with 1.0.0. -->
+    <!-- mvn -B verify -Pfull: the tests of both tiers, with Error Prone, the other checks and all packages. -->
     <profile>
       <id>full</id>
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <integration.tags>any() | none()</integration.tags>
-        <japicmp.skip>false</japicmp.skip>
+        <checks.skip>false</checks.skip>
+        <packages.skip>false</packages.skip>
       </properties>
       <build>
         <plugins>
@@ -908,6 +917,36 @@
       </properties>
     </profile>
 
+    <!-- A build without tests is meant for use, so it creates all packages. -->
+    <profile>
+      <id>tests-not-run</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <packages.skip>false</packages.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>tests-not-compiled</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <packages.skip>false</packages.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>image</id>
+      <properties>
+        <packages.skip>false</packages.skip>
+      </properties>
+    </profile>
+
     <!-- A test that -Dtest or -Dit.test names runs, whatever its tier. -->
     <profile>
       <id>named-unit-tests</id>
@@ -929,21 +968,19 @@
       </activation>
       <properties>
         <integration.tags>any() | none()</integration.tags>
+        <packages.skip>false</packages.skip>
       </properties>
     </profile>
 
-    <!-- mvn -B verify -Pquick: the first tier without its test of three nodes, and without the programs and packages.
+    <!-- mvn -B verify -Pquick: the format, and the first tier without its test of three nodes and without the programs.
          It builds in target/quick, so that it leaves those of another build intact. -->
     <profile>
       <id>quick</id>
       <properties>
         <skipITs>true</skipITs>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
-        <cyclonedx.skip>true</cyclonedx.skip>
+        <spotless.check.skip>false</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <exec.skip>true</exec.skip>
-        <jdeb.skip>true</jdeb.skip>
-        <manual.skip>true</manual.skip>
         <mdep.skip>true</mdep.skip>
       </properties>
       <build>
@@ -966,6 +1003,7 @@
       <id>long</id>
       <properties>
         <skipTests>true</skipTests>
+        <packages.skip>false</packages.skip>
         <long.skip>false</long.skip>
       </properties>
       <build>
@@ -1014,6 +1052,9 @@
     <!-- All files of a release, in target/release. The image's base must be reachable: see coordinator-image. -->
     <profile>
       <id>release</id>
+      <properties>
+        <packages.skip>false</packages.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

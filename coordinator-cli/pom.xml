@@ -227,6 +227,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${packages.skip}</skip>
               <executable>${maven.multiModuleProjectDirectory}/deploy/bin/coordctl</executable>
               <environmentVariables>
                 <COORDCTL_ARCHIVE>make</COORDCTL_ARCHIVE>

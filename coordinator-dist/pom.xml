@@ -165,6 +165,9 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+        <configuration>
+          <skip>${packages.skip}</skip>
+        </configuration>
         <executions>
           <execution>
             <!-- Manual pages of the server: man target/man/coordinator-server.1 -->

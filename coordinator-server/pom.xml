@@ -346,6 +346,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${packages.skip}</skip>
               <executable>${maven.multiModuleProjectDirectory}/deploy/bin/coordinator-server</executable>
               <environmentVariables>
                 <COORDINATOR_ARCHIVE>make</COORDINATOR_ARCHIVE>

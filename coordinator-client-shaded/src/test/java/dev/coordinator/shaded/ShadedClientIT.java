@@ -80,6 +80,7 @@ final class ShadedClientIT {
                             "META-INF/LICENSE",
                             "META-INF/licences/THIRD-PARTY.md")
                     .allMatch(name -> name.startsWith("dev/coordinator/client/")
+                            || name.startsWith("dev/coordinator/time/")
                             || name.matches("META-INF/(MANIFEST.MF|LICENSE|NOTICE)")
                             || name.matches("META-INF/(licences|native-image/dev.coordinator)/.+")
                             || name.matches(
