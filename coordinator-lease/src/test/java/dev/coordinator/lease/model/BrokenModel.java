@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks of the model itself: without any one rule the expected guarantee is violated, and the events that the guarantees
- * are about do happen. Run them after a change of the model, with {@code -Pmodel}.
+ * are about do happen. Run them after a change of the model, with {@code -Plong -Drun=model}.
  */
 @Tag("model")
 final class BrokenModel {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks of larger configurations of the model. Each is searched completely or until its time limit.
  *
- * <p>{@code mvn -B verify -DskipTests -Pmodel -Dmodel.minutes=10}
+ * <p>{@code mvn -B verify -Plong -Drun=model -Dmodel.minutes=10}
  */
 @Tag("model")
 final class LargeModel {

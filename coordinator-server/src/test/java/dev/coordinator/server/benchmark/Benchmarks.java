@@ -22,7 +22,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
  * Benchmarks of single steps of a node, each in its own process: prints time and allocated memory, and asserts
- * nothing. Run {@code mvn -B verify -DskipTests -Pbenchmarks}; {@code benchmarks.pattern} selects some by a part of
+ * nothing. Run {@code mvn -B verify -Plong -Drun=benchmarks}; {@code benchmarks.pattern} selects some by a part of
  * their names.
  */
 @Tag("benchmarks")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fuzzing with Jazzer for a given time: {@code mvn -B verify -DskipTests -Pfuzz -Dfuzz.minutes=60}. Each target has its
+ * Fuzzing with Jazzer for a given time: {@code mvn -B verify -Plong -Drun=fuzz -Dfuzz.minutes=60}. Each target has its
  * own process, as many at once as there are cores; {@code fuzz.targets} selects some.
  */
 @Tag("fuzz")

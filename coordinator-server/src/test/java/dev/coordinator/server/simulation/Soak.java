@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Soak test: the simulation for a given time, {@code mvn -B verify -DskipTests -Psoak -Dsoak.minutes=60}. It starts at
+ * Soak test: the simulation for a given time, {@code mvn -B verify -Plong -Drun=soak -Dsoak.minutes=60}. It starts at
  * {@code soak.seed}, or at a random seed, and prints its results in lines that begin with SOAK.
  */
 @Tag("soak")

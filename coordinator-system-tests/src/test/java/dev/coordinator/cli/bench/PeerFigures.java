@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark that compares check-ins with lease renewals in three etcd nodes, which commit none of them, and with a gRPC
  * echo server. All run on the same machine under the same load. Prints the figures and asserts no time.
  *
- * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Ppeers}
+ * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=peers}
  */
 @Tag("peers")
 final class PeerFigures {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of a site beside etcd: three nodes with default settings and mutual TLS, and instances with a connection
  * each. It fails if an answer is no renewal, a lease is lost, or instances stay without service.
  *
- * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Psite}
+ * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=site}
  */
 @Tag("site")
 final class SiteFigures {

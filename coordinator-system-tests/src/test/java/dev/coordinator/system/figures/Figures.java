@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Benchmark of latencies that users notice, on three real server processes; prints them and asserts none. Run {@code
- * mvn -B verify -DskipTests -Pfigures}.
+ * mvn -B verify -Plong -Drun=figures}.
  */
 @Tag("figures")
 final class Figures {
