@@ -19,6 +19,7 @@ import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -241,6 +242,7 @@ final class ApiTlsTest {
     }
 
     @Test
+    @FullTier("the client library runs on the machine's clock")
     void clientLibraryHoldsALeaseOverTls() throws Exception {
         TestNode node = node(ClientAuth.REQUIRED);
         ClientTls tls = ClientTls.trusting(folder.resolve("ca.crt"))
@@ -253,6 +255,7 @@ final class ApiTlsTest {
     }
 
     @Test
+    @FullTier("the client library runs on the machine's clock")
     void clientLibraryReportsWhyTlsFailed() throws Exception {
         TestNode node = node(ClientAuth.NONE);
         ClientTls tls = ClientTls.trusting(folder.resolve("other.crt"));

@@ -24,6 +24,7 @@ import dev.coordinator.client.resource.FencingVerifier;
 import dev.coordinator.client.resource.TokenRefusedException;
 import dev.coordinator.client.resource.VerificationKeys;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -162,6 +163,7 @@ final class FencingTokensTest {
     }
 
     @Test
+    @FullTier("the client library runs on the machine's clock")
     void javaClientHasTheLatestToken() throws Exception {
         try (Coordinator coordinator = Coordinator.to(Endpoint.parseAll("127.0.0.1:" + guarded.node.server.port()))
                         .token(ClientToken.from(() -> "a"))

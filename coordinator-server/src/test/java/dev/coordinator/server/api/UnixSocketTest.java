@@ -11,6 +11,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -86,6 +87,7 @@ final class UnixSocketTest {
     }
 
     @Test
+    @FullTier("the client library runs on the machine's clock")
     void javaClientConnectsThroughTheSocket() {
         try (Coordinator coordinator = Coordinator.connect("unix:" + folder.resolve("api.sock"));
                 Membership membership = coordinator.join(Member.of("orders", "a"))) {
