@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 
-/** Time that behaves like another one, except in the methods that a test overrides. */
+/** Time that passes every call to another one. A test overrides a method, for example to get a wrong wall clock. */
 public abstract class ForwardingTime implements Time {
 
     private final Time delegate;
@@ -24,6 +24,16 @@ public abstract class ForwardingTime implements Time {
     @Override
     public Instant instant() {
         return delegate.instant();
+    }
+
+    @Override
+    public boolean hasUptime() {
+        return delegate.hasUptime();
+    }
+
+    @Override
+    public long uptimeNanos() {
+        return delegate.uptimeNanos();
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -18,6 +19,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +56,29 @@ final class ManualScheduler extends ThreadPoolExecutor implements ScheduledExecu
                 unit.toNanos(delay));
     }
 
+    /** Drops the delayed tasks at once, also while another task still runs. Tasks that are due still run. */
+    @Override
+    public void shutdown() {
+        super.shutdown();
+        delayed.stream().filter(task -> task.getDelay(NANOSECONDS) > 0).forEach(task -> task.cancel(false));
+    }
+
     @Override
     protected void terminated() {
         delayed.forEach(task -> task.cancel(false));
+    }
+
+    void awaitIdle() {
+        try {
+            boolean isIdle = false;
+            while (!isIdle) {
+                isIdle = submit(() -> getQueue().isEmpty()).get(Timeouts.PATIENCE.toNanos(), NANOSECONDS);
+            }
+        } catch (RejectedExecutionException shutDown) {
+            // It runs no more timers.
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            throw new AssertionError("a task of the scheduler has not ended", e);
+        }
     }
 
     private <V> Task<V> start(Task<V> task, long delayNanos) {
@@ -64,7 +86,7 @@ final class ManualScheduler extends ThreadPoolExecutor implements ScheduledExecu
             throw new RejectedExecutionException("the scheduler is shut down");
         }
         delayed.add(task);
-        task.runAt(time.nanoTime() + delayNanos);
+        task.runAt(time.dueNanos(Duration.ofNanos(delayNanos)));
         return task;
     }
 
@@ -84,7 +106,7 @@ final class ManualScheduler extends ThreadPoolExecutor implements ScheduledExecu
         /** Synchronized, because the task may run and set its next timer before this one is stored. */
         synchronized void runAt(long nanos) {
             dueNanos = nanos;
-            timer = time.schedule(Duration.ofNanos(nanos - time.nanoTime()), this::submit);
+            timer = time.scheduleAt(nanos, this::submit);
             if (isDone()) {
                 timer.cancel(false);
             }

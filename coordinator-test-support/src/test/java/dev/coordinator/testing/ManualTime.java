@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -37,9 +38,12 @@ public final class ManualTime implements Time {
 
     private final TreeSet<Timer> timers = new TreeSet<>(
             Comparator.<Timer>comparingLong(timer -> timer.dueNanos).thenComparingLong(timer -> timer.number));
+    private final List<ManualScheduler> schedulers = new CopyOnWriteArrayList<>();
     private long timersCreated;
     private volatile long nanos = FIRST_NANOS;
     private volatile Instant wallClockAtZero = START.minusNanos(FIRST_NANOS);
+    private volatile long uptimeAtZeroNanos;
+    private volatile boolean hasUptime = true;
     private volatile boolean skipsSleeps;
 
     /** Lets {@link #sleep} advance the clock instead of blocking. That suits code with one thread, such as a retry. */
@@ -54,8 +58,26 @@ public final class ManualTime implements Time {
         return this;
     }
 
+    /** Sets the uptime, as some sandboxes do together with the wall clock. No other clock is affected. */
+    public ManualTime setUptime(Duration uptime) {
+        uptimeAtZeroNanos = uptime.toNanos() - nanos;
+        return this;
+    }
+
+    /** Simulates a system other than Linux, which doesn't show its uptime. */
+    public ManualTime withoutUptime() {
+        hasUptime = false;
+        return this;
+    }
+
+    /** Simulates a suspension of the machine: wall clock and uptime continue, the monotonic clock and timers don't. */
+    public synchronized void suspend(Duration duration) {
+        wallClockAtZero = wallClockAtZero.plus(duration);
+        uptimeAtZeroNanos += duration.toNanos();
+    }
+
     /**
-     * Advances both clocks, and stops at each timer on the way. A task of {@link #schedule} runs on the calling thread.
+     * Advances all clocks, and stops at each timer on the way. A task of {@link #schedule} runs on the calling thread.
      * A task of a {@linkplain #newScheduler scheduler} and a waiting thread continue on their own threads.
      */
     public void advance(Duration duration) {
@@ -83,6 +105,11 @@ public final class ManualTime implements Time {
                 .untilAsserted(() -> assertThat(timers()).contains(remaining));
     }
 
+    /** Waits until each scheduler has run the tasks that are due, and those that they have submitted to it. */
+    public void awaitSchedulers() {
+        schedulers.forEach(ManualScheduler::awaitIdle);
+    }
+
     /** Returns the time that each sleep, timeout and task has left, the shortest first. */
     public synchronized List<Duration> timers() {
         return timers.stream()
@@ -98,6 +125,19 @@ public final class ManualTime implements Time {
     @Override
     public Instant instant() {
         return wallClockAtZero.plusNanos(nanos);
+    }
+
+    @Override
+    public boolean hasUptime() {
+        return hasUptime;
+    }
+
+    @Override
+    public synchronized long uptimeNanos() {
+        if (!hasUptime) {
+            return Time.super.uptimeNanos();
+        }
+        return (uptimeAtZeroNanos + nanos) / UPTIME_RESOLUTION_NANOS * UPTIME_RESOLUTION_NANOS;
     }
 
     @Override
@@ -163,24 +203,37 @@ public final class ManualTime implements Time {
     /** A task without a delay runs at once, on the calling thread. */
     @Override
     public Future<?> schedule(Duration delay, Runnable task) {
-        Timer timer = new Timer(task);
-        if (hasEnded(delay)) {
-            timer.run();
-        } else {
-            add(timer, delay);
-        }
-        return timer;
+        return scheduleAt(dueNanos(delay), task);
     }
 
     @Override
     public ScheduledExecutorService newScheduler(ThreadFactory threads) {
-        return new ManualScheduler(this, threads);
+        ManualScheduler scheduler = new ManualScheduler(this, threads);
+        schedulers.add(scheduler);
+        return scheduler;
     }
 
-    private synchronized void add(Timer timer, Duration delay) {
-        timer.dueNanos = nanos + Math.min(NANOSECONDS.convert(delay), LONGEST_DELAY.toNanos());
+    /** Returns the reading of the monotonic clock after this delay. */
+    long dueNanos(Duration delay) {
+        return nanos + Math.min(Math.max(0, NANOSECONDS.convert(delay)), LONGEST_DELAY.toNanos());
+    }
+
+    /** Runs a task at a reading of the monotonic clock, or at once if another thread has advanced the clock that far. */
+    Future<?> scheduleAt(long dueNanos, Runnable task) {
+        Timer timer = new Timer(task);
+        if (!addIfLater(timer, dueNanos)) {
+            timer.run();
+        }
+        return timer;
+    }
+
+    private synchronized boolean addIfLater(Timer timer, long dueNanos) {
+        if (dueNanos <= nanos) {
+            return false;
+        }
+        timer.dueNanos = dueNanos;
         timer.number = ++timersCreated;
-        timers.add(timer);
+        return timers.add(timer);
     }
 
     private synchronized void remove(Timer timer) {

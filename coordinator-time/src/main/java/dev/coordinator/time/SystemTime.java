@@ -1,5 +1,7 @@
 package dev.coordinator.time;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
@@ -13,6 +15,8 @@ import java.util.concurrent.ThreadFactory;
 final class SystemTime implements Time {
 
     static final SystemTime INSTANCE = new SystemTime();
+
+    private final UptimeFile uptime = new UptimeFile("/proc/uptime");
 
     private SystemTime() {}
 
@@ -29,6 +33,20 @@ final class SystemTime implements Time {
     @Override
     public long millis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public boolean hasUptime() {
+        return uptime.isReadable();
+    }
+
+    @Override
+    public long uptimeNanos() {
+        try {
+            return uptime.hundredths() * UPTIME_RESOLUTION_NANOS;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the uptime can't be read", e);
+        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.coordinator.time;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Time extends InstantSource {
 
+    /** Smallest step of {@link #uptimeNanos}: a hundredth of a second. */
+    long UPTIME_RESOLUTION_NANOS = 10_000_000;
+
     /** Returns the time of this machine. */
     static Time system() {
         return SystemTime.INSTANCE;
@@ -35,6 +40,21 @@ public interface Time extends InstantSource {
     /** Reads the wall clock, which may be set forward or back at any moment. */
     @Override
     Instant instant();
+
+    /** Whether {@link #uptimeNanos} is available. On Linux it is. */
+    default boolean hasUptime() {
+        return false;
+    }
+
+    /**
+     * Reads the time since the machine was started, truncated to {@link #UPTIME_RESOLUTION_NANOS}. Unlike the monotonic
+     * clock, it continues while the machine is suspended. In some sandboxes it follows the wall clock, also backwards.
+     *
+     * @throws UncheckedIOException if it can't be read
+     */
+    default long uptimeNanos() {
+        throw new UncheckedIOException(new IOException("the uptime is not available"));
+    }
 
     /** Blocks the calling thread for this long. */
     void sleep(Duration duration) throws InterruptedException;
