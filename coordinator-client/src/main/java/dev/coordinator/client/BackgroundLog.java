@@ -62,10 +62,8 @@ final class BackgroundLog {
         }
     }
 
-    /** Waits until all earlier messages are written. For tests. */
-    static void flush() {
-        CompletableFuture.runAsync(() -> {}, WRITER)
-                .orTimeout(1, TimeUnit.MINUTES)
-                .join();
+    /** Returns a future that completes when all earlier messages are written. For tests. */
+    static CompletableFuture<Void> flush() {
+        return CompletableFuture.runAsync(() -> {}, WRITER);
     }
 }

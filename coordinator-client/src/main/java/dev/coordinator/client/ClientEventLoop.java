@@ -1,13 +1,14 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -16,15 +17,16 @@ final class ClientEventLoop implements EventLoop {
 
     private static final BackgroundLog LOG = new BackgroundLog(ClientEventLoop.class);
 
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, job -> {
-        Thread thread = new Thread(job, "coordinator-client");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Time time;
+    private final ScheduledExecutorService executor;
 
-    ClientEventLoop() {
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    ClientEventLoop(Time time) {
+        this.time = time;
+        this.executor = time.newScheduler(job -> {
+            Thread thread = new Thread(job, "coordinator-client");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     @Override
@@ -49,7 +51,7 @@ final class ClientEventLoop implements EventLoop {
     @Override
     public void await(CompletableFuture<?> completed, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
-        completed.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        time.get(completed, timeout);
     }
 
     private static Runnable logFailures(Runnable job) {

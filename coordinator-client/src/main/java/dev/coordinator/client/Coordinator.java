@@ -86,7 +86,7 @@ public final class Coordinator implements AutoCloseable {
     public static Coordinator standalone() {
         new BackgroundLog(Coordinator.class)
                 .log(Level.WARNING, "standalone: there is no cluster, and every instance is primary");
-        return to(Endpoint.parseAll("standalone")).network(new StandaloneNode()).connect();
+        return CoordinatorBuilder.standalone().connect();
     }
 
     /**

@@ -1,12 +1,13 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.time.Time;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
@@ -29,12 +30,13 @@ public final class CoordinatorBuilder {
     private Duration closeTimeout = Duration.ofSeconds(10);
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
     private Optional<ClientToken> token = Optional.empty();
-    private Optional<LeaseClock> clock = Optional.empty();
+    private Time time = Time.system();
     private Optional<SimulationContext> simulated = Optional.empty();
     private Optional<SimulatedClient.Network> network = Optional.empty();
 
-    // For the test kit, which can't call this constructor.
+    // For the other modules, which can't call what isn't public.
     static {
+        ClientTime.register(new ClientTime.BuilderMethods(CoordinatorBuilder::time, CoordinatorBuilder::standalone));
         SimulatedClient.setFactory(
                 simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation));
     }
@@ -87,6 +89,10 @@ public final class CoordinatorBuilder {
         return this;
     }
 
+    static CoordinatorBuilder standalone() {
+        return new CoordinatorBuilder(Endpoint.parseAll("standalone")).network(new StandaloneNode());
+    }
+
     CoordinatorBuilder credentials(ChannelCredentials channelCredentials) {
         this.credentials = channelCredentials;
         return this;
@@ -97,8 +103,8 @@ public final class CoordinatorBuilder {
         return this;
     }
 
-    CoordinatorBuilder clock(LeaseClock leaseClock) {
-        this.clock = Optional.of(leaseClock);
+    CoordinatorBuilder time(Time replacement) {
+        this.time = replacement;
         return this;
     }
 
@@ -107,16 +113,13 @@ public final class CoordinatorBuilder {
      * background.
      */
     public Coordinator connect() {
-        return new Coordinator(this, new ClientEventLoop(), new SecureRandom());
+        return new Coordinator(this, new ClientEventLoop(time), new SecureRandom());
     }
 
     private Coordinator connectSimulated(SimulationContext simulation) {
         simulated = Optional.of(simulation);
         network(simulation.network());
-        clock(() -> {
-            long nanos = simulation.clock().getAsLong();
-            return new LeaseTime(nanos, nanos);
-        });
+        time(simulation.time());
         callbacks = Optional.of(simulation.callbacks());
         return new Coordinator(this, simulation.eventLoop(), new Random(simulation.seed()));
     }
@@ -154,7 +157,7 @@ public final class CoordinatorBuilder {
     }
 
     LeaseClock clock() {
-        return clock.orElseGet(LeaseClock::ofThisMachine);
+        return simulated.isPresent() ? LeaseClock.exact(time) : LeaseClock.of(time);
     }
 
     Optional<Executor> callbacks() {

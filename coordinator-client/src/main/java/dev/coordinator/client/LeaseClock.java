@@ -1,20 +1,57 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.SuspendAwareClock.UptimeFile;
-import java.io.IOException;
-import java.lang.System.Logger;
+import dev.coordinator.time.Time;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.time.Instant;
 
 /**
- * Clock for leases: never goes back, and continues while the machine is suspended.
+ * Clock for leases: never goes back, and continues while the machine is suspended. Its zero is arbitrary: readings are
+ * only compared with each other. Thread-safe.
  *
- * <p>Its zero is arbitrary: readings are only compared with each other. Thread-safe.
+ * <p>It adds every forward jump of a second clock to monotonic time. The second clock continues while the machine is
+ * suspended: the uptime, or the wall clock if there is no uptime. If the wall clock is set forward, that looks like a
+ * suspension, and only ends leases early. Backward jumps don't count. The uptime alone isn't enough: in some sandboxes
+ * it follows the wall clock, which would prolong a lease when it is set back.
+ *
+ * <p>Jumps below the tolerance are noise, because two clocks can't be read at the same instant. They aren't lost: the
+ * reference stays until they add up to the tolerance. Each reading includes the tolerance as its error.
  */
-@FunctionalInterface
-interface LeaseClock {
+final class LeaseClock {
+
+    /** Tolerance for an exact second clock. */
+    private static final long TOLERANCE_NANOS = 10_000_000;
+
+    private static final long MAX_READ_NANOS = 1_000_000;
+    private static final int MAX_TRIES = 3;
+
+    private final Time time;
+    private final SecondClock secondClock;
+    private final long zero;
+    private long reference;
+    private long suspendedNanos;
+
+    private LeaseClock(Time time, SecondClock secondClock) {
+        this.time = time;
+        this.secondClock = secondClock;
+        this.zero = time.nanoTime();
+        this.reference = secondClock == SecondClock.NONE ? 0 : observe().low;
+    }
+
+    /** Returns the best clock that this time offers. */
+    static LeaseClock of(Time time) {
+        if (time.hasUptime()) {
+            return new LeaseClock(time, SecondClock.UPTIME);
+        }
+        System.getLogger(LeaseClock.class.getName())
+                .log(Level.DEBUG, "/proc/uptime is not readable, suspensions are detected by the wall clock instead");
+        return new LeaseClock(time, SecondClock.WALL_CLOCK);
+    }
+
+    /** Returns a clock without an error, for a simulation whose monotonic clock never stops. */
+    static LeaseClock exact(Time time) {
+        return new LeaseClock(time, SecondClock.NONE);
+    }
 
     /**
      * Reads the clock.
@@ -22,30 +59,54 @@ interface LeaseClock {
      * @throws java.io.UncheckedIOException if the clock can't be read; the caller must then assume that it holds no
      *     lease
      */
-    LeaseTime read();
-
-    /** Returns the best clock of this machine. */
-    static LeaseClock ofThisMachine() {
-        return of(Path.of("/proc/uptime"), System::nanoTime);
+    synchronized LeaseTime read() {
+        if (secondClock == SecondClock.NONE) {
+            long nanos = time.nanoTime();
+            return new LeaseTime(nanos, nanos);
+        }
+        Observation seen = observe();
+        if (seen.high - reference >= secondClock.toleranceNanos) {
+            suspendedNanos += seen.high - reference;
+            reference = seen.low;
+        } else {
+            reference = Math.min(reference, seen.low);
+        }
+        long nanos = seen.monotonic - zero + suspendedNanos;
+        return new LeaseTime(nanos, nanos + secondClock.toleranceNanos);
     }
 
-    /**
-     * Returns a monotonic clock that adds the suspensions that {@code uptime} shows. The file alone isn't enough: in
-     * some sandboxes {@code /proc/uptime} follows the wall clock, which would prolong a lease when it is set back.
-     */
-    static LeaseClock of(Path uptime, LongSupplier monotonic) {
-        try {
-            return new SuspendAwareClock(monotonic, UptimeFile.open(uptime), SuspendAwareClock.UPTIME_TOLERANCE_NANOS);
-        } catch (IOException e) {
-            Logger log = System.getLogger(LeaseClock.class.getName());
-            log.log(
-                    Level.DEBUG,
-                    "{0} is not readable, suspensions are detected by the wall clock instead: {1}",
-                    uptime,
-                    e.toString());
-            return SuspendAwareClock.byWallClock(monotonic);
+    /** Reads both clocks. Tries again if the thread was paused between the two, because that would look like a jump. */
+    private Observation observe() {
+        for (int i = 1; ; i++) {
+            long before = time.nanoTime();
+            long now = secondClock == SecondClock.UPTIME ? time.uptimeNanos() : wallNanos();
+            long after = time.nanoTime();
+            if (after - before <= MAX_READ_NANOS || i == MAX_TRIES) {
+                return new Observation(after, now - after, now - before);
+            }
         }
     }
+
+    private long wallNanos() {
+        Instant now = time.instant();
+        return now.getEpochSecond() * 1_000_000_000 + now.getNano();
+    }
+
+    /** Clock that shows suspensions. */
+    private enum SecondClock {
+        UPTIME(TOLERANCE_NANOS + Time.UPTIME_RESOLUTION_NANOS),
+        WALL_CLOCK(TOLERANCE_NANOS),
+        NONE(0);
+
+        private final long toleranceNanos;
+
+        SecondClock(long toleranceNanos) {
+            this.toleranceNanos = toleranceNanos;
+        }
+    }
+
+    /** Bounds of the difference between the second clock and the monotonic one. */
+    private record Observation(long monotonic, long low, long high) {}
 
     /**
      * Reading of the {@link LeaseClock} with its error bounds: the true time lies between them.
@@ -55,7 +116,7 @@ interface LeaseClock {
      */
     record LeaseTime(long earliestNanos, long latestNanos) {
 
-        public LeaseTime {
+        LeaseTime {
             if (latestNanos < earliestNanos) {
                 throw new IllegalArgumentException("a reading that ends before it begins");
             }

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,10 +30,11 @@ final class CheckpointsTest {
     @Test
     void nextEpochOfAStandaloneInstanceReceivesTheCheckpoints() throws Exception {
         BlockingQueue<Epoch> epochs = new LinkedBlockingQueue<>();
-        try (Coordinator coordinator = Coordinator.standalone()) {
+        ManualClient client = new ManualClient();
+        try (Coordinator coordinator = client.standalone()) {
             Membership membership = coordinator.join(MEMBER);
             membership.whilePrimary(epochs::add);
-            Epoch first = Objects.requireNonNull(epochs.poll(30, TimeUnit.SECONDS));
+            Epoch first = Objects.requireNonNull(epochs.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
 
             Thread.currentThread().interrupt();
             membership.writeCheckpoints(first, Map.of("offset", "1", "big", "é".repeat(2000)));
@@ -45,9 +47,10 @@ final class CheckpointsTest {
                     .hasMessageStartingWith("INVALID");
             CompletableFuture<Void> last = membership.writeCheckpointsAsync(first, Map.of("offset", "2", "big", ""));
             membership.release();
+            client.advanceUntil(() -> !epochs.isEmpty());
 
-            Epoch second = Objects.requireNonNull(epochs.poll(30, TimeUnit.SECONDS));
-            last.get(30, TimeUnit.SECONDS);
+            Epoch second = Objects.requireNonNull(epochs.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            last.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             assertThatThrownBy(() -> membership.writeCheckpoints(first, Map.of("offset", "late")))
                     .hasMessageStartingWith("NOT_PRIMARY");
             assertThatThrownBy(() -> membership.checkpoints(first)).isInstanceOf(CheckpointException.class);

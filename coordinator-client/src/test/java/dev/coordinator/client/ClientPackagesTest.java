@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clients in other languages can be installed from a clone, without a network. */
+@FullTier("runs pip and npm")
 final class ClientPackagesTest {
 
     private static final Path CLIENTS =
@@ -81,11 +83,14 @@ final class ClientPackagesTest {
 
     private Process run(String... command) {
         try {
-            Process process = new ProcessBuilder(command)
+            ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("output").toFile())
-                    .start();
+                    .redirectOutput(folder.resolve("output").toFile());
+            builder.environment()
+                    .put("npm_config_cache", folder.resolve("npm-cache").toString());
+            builder.environment().put("PIP_NO_CACHE_DIR", "1");
+            Process process = builder.start();
             if (!process.waitFor(2, TimeUnit.MINUTES)) {
                 process.destroyForcibly().waitFor();
             }

@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +68,7 @@ final class ClientsTest {
     }
 
     @Execution(ExecutionMode.CONCURRENT) // They mostly wait.
+    @FullTier("runs Python, Node.js and Go")
     @ParameterizedTest
     @MethodSource
     void clientPassesItsTestsAndAllCases(Language language) throws Exception {
@@ -81,6 +83,7 @@ final class ClientsTest {
         builder.environment()
                 .put("GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
         builder.environment().put("GOPROXY", "off");
+        builder.environment().put("GOPATH", folder.resolve("go").toString()); // Its default needs HOME.
         Process process = builder.start();
         if (!process.waitFor(5, TimeUnit.MINUTES)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -10,6 +10,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -37,10 +38,10 @@ final class ConformanceRun {
     private final List<PendingWrite> writes = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
-    private long monotonic = Duration.ofSeconds(1000).toNanos();
-    private long uptime = Duration.ofSeconds(5000).toNanos();
-    private final LeaseClock clock =
-            new SuspendAwareClock(() -> monotonic, () -> uptime, SuspendAwareClock.TOLERANCE_NANOS);
+    /** The wall clock plays the uptime of the cases, which is exact. */
+    private final ManualTime time = new ManualTime().withoutUptime();
+
+    private final LeaseClock clock = LeaseClock.of(time);
     /** Number of requests that the case has named. */
     private int expected;
 
@@ -126,15 +127,15 @@ final class ConformanceRun {
             assertThat(sent).as("requests").hasSizeGreaterThan(expected);
             compare(step.getAsJsonObject("request"), sent.get(expected++));
         } else if (step.has("atMost")) {
-            long end = monotonic + seconds(step, "for").toNanos();
+            long end = time.nanoTime() + seconds(step, "for").toNanos();
             int before = sent.size();
-            while (monotonic < end) {
+            while (time.nanoTime() < end) {
                 expected = sent.size();
                 assertThat(expected - before)
                         .as("requests")
                         .isLessThanOrEqualTo(step.get("atMost").getAsInt());
                 outcome(step, sent.size());
-                advance(Duration.ofNanos(end - monotonic), true);
+                advance(Duration.ofNanos(end - time.nanoTime()), true);
             }
             expected = sent.size();
         } else if (step.has("respond") || step.has("body") || step.has("status") || step.has("fail")) {
@@ -148,8 +149,7 @@ final class ConformanceRun {
             advance(seconds(step, "silent"), false);
             assertThat(sent).hasSize(expected);
         } else if (step.has("suspend") || step.has("setUptime")) {
-            uptime +=
-                    seconds(step, step.has("suspend") ? "suspend" : "setUptime").toNanos();
+            time.setWallClock(time.instant().plus(seconds(step, step.has("suspend") ? "suspend" : "setUptime")));
         } else if (step.has("unelectable")) {
             declare(declared.withUnelectableReason(text(step.get("unelectable"))));
         } else if (step.has("update")) {
@@ -254,12 +254,11 @@ final class ConformanceRun {
 
     /** Lets time pass and runs due timers, optionally only until the next request. */
     private void advance(Duration duration, boolean untilRequest) {
-        long end = monotonic + duration.toNanos();
-        while (monotonic < end && !(untilRequest && sent.size() > expected)) {
+        long end = time.nanoTime() + duration.toNanos();
+        while (time.nanoTime() < end && !(untilRequest && sent.size() > expected)) {
             long wake = machine.nextWake().nanos() - clock.read().latestNanos();
-            long passed = Math.min(Math.max(wake, 1), end - monotonic);
-            monotonic += passed;
-            uptime += passed;
+            long passed = Math.min(Math.max(wake, 1), end - time.nanoTime());
+            time.advance(Duration.ofNanos(passed));
             perform(machine.tick(clock.read()));
         }
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +23,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client with a node on the loopback interface, in real time. */
-@Timeout(60)
+/** The client with a node on the loopback interface. */
+@Timeout(180)
 final class CoordinatorTest {
 
     private static final Member MEMBER = Member.of("billing", "billing-1").address("10.0.0.7:8080");
+
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private final BlockingQueue<String> notified = new LinkedBlockingQueue<>();
     private final PrimaryListener listener = new PrimaryListener() {
@@ -40,6 +44,7 @@ final class CoordinatorTest {
             notified.add("standby " + reason);
         }
     };
+    private final ManualClient client = new ManualClient();
     private final FakeNode node;
 
     CoordinatorTest() throws IOException {
@@ -54,7 +59,7 @@ final class CoordinatorTest {
     @Test
     void primaryIsNotifiedAndHandsOverOnClose() throws InterruptedException {
         node.script = grant(7, 100_000);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, listener);
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
             assertThat(billing.isPrimary()).isTrue();
@@ -72,7 +77,7 @@ final class CoordinatorTest {
     void supersededInstanceMayJoinAgainWhileItsOldRunStops() throws InterruptedException {
         node.script = grant(7, 100_000);
         Semaphore mayStop = new Semaphore(0);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership old = coordinator.join(MEMBER);
             old.whilePrimary(epoch -> {
                 notified.add("works");
@@ -82,9 +87,8 @@ final class CoordinatorTest {
             node.script = always(
                     CheckInResponse.newBuilder().setRole(Role.ROLE_SUPERSEDED).build());
             node.nudge(MEMBER.pool(), MEMBER.instanceId());
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> old.status().role() == MemberRole.SUPERSEDED);
+            Awaitility.await().until(() -> old.status().role() == MemberRole.SUPERSEDED);
+
             node.script = grant(8, 100_000);
 
             coordinator.join(MEMBER, listener);
@@ -99,7 +103,7 @@ final class CoordinatorTest {
     @Test
     void nudgeBringsACheckIn() throws InterruptedException {
         node.script = always(Scenario.standby());
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             coordinator.join(MEMBER, listener);
             node.nextCheckIn();
 
@@ -114,7 +118,7 @@ final class CoordinatorTest {
     @Test
     void runNamesItsDeadPredecessorsUntilItIsRegistered() throws InterruptedException {
         node.script = always(Scenario.standby());
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Incarnation run = Incarnation.random().superseding(List.of(5L, -6L));
 
             Membership billing = coordinator.join(MEMBER, run, listener);
@@ -132,7 +136,7 @@ final class CoordinatorTest {
     void nodeWithoutSessionsReceivesUnaryCheckIns() throws InterruptedException {
         node.streams = false;
         node.script = grant(7, 100_000);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             coordinator.join(MEMBER, listener);
 
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
@@ -143,10 +147,12 @@ final class CoordinatorTest {
     @Test
     void clientSwitchesFromSilentAndUnreachableNodesToOneThatResponds() throws Exception {
         try (FakeNode silent = new FakeNode();
-                Coordinator coordinator = connectImpatiently(silent.endpoint(), unreachable(), node.endpoint())) {
+                Coordinator coordinator = client.connect(silent.endpoint(), unreachable(), node.endpoint())) {
             node.script = grant(7, 100_000);
-
             coordinator.join(MEMBER, listener);
+
+            silent.nextCheckIn();
+            client.advance(FIRST_TIMEOUT);
 
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
         }
@@ -155,12 +161,17 @@ final class CoordinatorTest {
     /** A stream may fail because there is no leader. Without a session, an instance learns late of a handover. */
     @Test
     void aNodeThatWasSilentSoonHasASessionAgain() throws InterruptedException {
-        node.script = request -> request.getSeq() == 1
-                ? Optional.empty()
-                : withShortInterval(Scenario.standby()).apply(request);
-        try (Coordinator coordinator = connectImpatiently(node.endpoint())) {
-            coordinator.join(MEMBER, listener);
+        node.script = request -> request.getSeq() == 1 ? Optional.empty() : Optional.of(Scenario.standby());
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
+            Membership billing = coordinator.join(MEMBER, listener);
             FakeNode.taken(node.sessions);
+            node.nextCheckIn();
+            client.advance(FIRST_TIMEOUT);
+            Awaitility.await().until(billing::isSeated);
+            assertThat(node.sessions).isEmpty();
+
+            client.advance(Duration.ofSeconds(5)); // The client wants a stream again.
+            client.advance(Duration.ofSeconds(3)); // A standby pauses before it connects.
 
             assertThat(FakeNode.taken(node.sessions)).isNotNull();
         }
@@ -169,18 +180,16 @@ final class CoordinatorTest {
     @Test
     void primaryWhoseNodeDiesContinuesAtAnother() throws Exception {
         try (FakeNode other = new FakeNode();
-                Coordinator coordinator = connect(node.endpoint(), other.endpoint())) {
+                Coordinator coordinator = client.connect(node.endpoint(), other.endpoint())) {
             node.script = grant(7, 100_000);
             other.script = grant(7, 100_000);
             coordinator.join(MEMBER, listener);
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
-            boolean first = !node.checkIns.isEmpty();
-            FakeNode dying = first ? node : other;
-            FakeNode surviving = first ? other : node;
+            assertThat(other.checkIns).isEmpty();
 
-            dying.close();
+            node.close();
 
-            CheckInRequest request = surviving.nextCheckIn();
+            CheckInRequest request = other.nextCheckIn();
             assertThat(request.getHoldingEpoch()).isEqualTo(7);
             assertThat(notified).isEmpty();
         }
@@ -189,11 +198,13 @@ final class CoordinatorTest {
     @Test
     void leaseExpiresWithoutAResponse() throws InterruptedException {
         node.script = grant(7, 4_000);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, listener);
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
 
             node.script = request -> Optional.empty();
+
+            client.advance(Duration.ofSeconds(4));
 
             assertThat(FakeNode.taken(notified)).isEqualTo("standby LEASE_ENDED");
             assertThat(billing.isPrimary()).isFalse();
@@ -202,12 +213,27 @@ final class CoordinatorTest {
     }
 
     @Test
+    void leaseEndsDuringASuspension() throws InterruptedException {
+        node.script = grant(7, 100_000);
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
+            Membership billing = coordinator.join(MEMBER, listener);
+            assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
+            node.script = request -> Optional.empty();
+
+            client.time().suspend(Duration.ofSeconds(100));
+
+            assertThat(billing.isPrimary()).isFalse();
+            client.advance(Duration.ofSeconds(1));
+            assertThat(FakeNode.taken(notified)).isEqualTo("standby LEASE_ENDED");
+        }
+    }
+
+    @Test
     void slowListenerDelaysNoCheckIn() throws InterruptedException {
         CountDownLatch finish = new CountDownLatch(1);
-        node.script = always(
-                Scenario.primary(7, 100_000).toBuilder().setNextCheckInMs(50).build());
-        try (Coordinator coordinator = connect(node.endpoint())) {
-            coordinator.join(MEMBER, new PrimaryListener() {
+        node.script = grant(7, 100_000);
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
+            Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
                     await(finish);
@@ -217,7 +243,10 @@ final class CoordinatorTest {
                 public void onStandby(StandbyReason reason) {}
             });
 
-            for (int i = 0; i < 5; i++) {
+            node.nextCheckIn();
+            for (int i = 0; i < 4; i++) {
+                awaitRenewal(billing);
+                client.advance(INTERVAL);
                 node.nextCheckIn();
             }
             finish.countDown();
@@ -227,7 +256,7 @@ final class CoordinatorTest {
     @Test
     void listenerThatThrowsBreaksNothing() throws InterruptedException {
         node.script = grant(7, 100_000);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
@@ -251,7 +280,7 @@ final class CoordinatorTest {
     void leaseIsGivenUpOnlyAfterTheTaskHasEnded() throws InterruptedException {
         CountDownLatch finish = new CountDownLatch(1);
         node.script = grant(7, 100_000);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER);
             billing.whilePrimary(epoch -> {
                 notified.add("running " + epoch);
@@ -280,8 +309,8 @@ final class CoordinatorTest {
     @Test
     void applicationThatIsStillStoppingIsNotifiedOfACancelledHandover() throws InterruptedException {
         CountDownLatch finish = new CountDownLatch(1);
-        node.script = withShortInterval(Scenario.primary(7, 100_000));
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        node.script = grant(7, 100_000);
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
@@ -295,13 +324,13 @@ final class CoordinatorTest {
                 }
             });
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
-            node.script = withShortInterval(Scenario.draining(7, 100_000));
+            node.script = always(Scenario.draining(7, 100_000));
+            node.nudge("billing", "billing-1");
             assertThat(FakeNode.taken(notified)).isEqualTo("standby STEP_DOWN");
 
-            node.script = withShortInterval(Scenario.primary(7, 100_000));
-            for (int i = 0; billing.status().role() != MemberRole.PRIMARY && i < 100; i++) {
-                node.nextCheckIn();
-            }
+            node.script = grant(7, 100_000);
+            node.nudge("billing", "billing-1");
+            Awaitility.await().until(() -> billing.status().role() == MemberRole.PRIMARY);
             finish.countDown();
 
             assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
@@ -312,9 +341,9 @@ final class CoordinatorTest {
 
     @Test
     void taskInterruptedForACancelledHandoverRunsAgain() throws InterruptedException {
-        node.script = withShortInterval(Scenario.primary(7, 100_000));
+        node.script = grant(7, 100_000);
         CountDownLatch finish = new CountDownLatch(1);
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             Membership billing = coordinator.join(MEMBER);
             billing.whilePrimary(epoch -> {
                 notified.add("running " + epoch);
@@ -326,13 +355,13 @@ final class CoordinatorTest {
                 }
             });
             assertThat(FakeNode.taken(notified)).isEqualTo("running 7");
-            node.script = withShortInterval(Scenario.draining(7, 100_000));
+            node.script = always(Scenario.draining(7, 100_000));
+            node.nudge("billing", "billing-1");
             assertThat(FakeNode.taken(notified)).isEqualTo("interrupted");
 
-            node.script = withShortInterval(Scenario.primary(7, 100_000));
-            for (int i = 0; billing.status().role() != MemberRole.PRIMARY && i < 100; i++) {
-                node.nextCheckIn();
-            }
+            node.script = grant(7, 100_000);
+            node.nudge("billing", "billing-1");
+            Awaitility.await().until(() -> billing.status().role() == MemberRole.PRIMARY);
             finish.countDown();
 
             assertThat(FakeNode.taken(notified)).isEqualTo("running 7");
@@ -342,7 +371,7 @@ final class CoordinatorTest {
     @Test
     void closingFromACallbackDoesNotWaitForItself() throws InterruptedException {
         node.script = grant(7, 100_000);
-        Coordinator coordinator = connect(node.endpoint());
+        Coordinator coordinator = client.connect(node.endpoint());
         coordinator.join(MEMBER, new PrimaryListener() {
             @Override
             public void onPrimary(Epoch epoch) {
@@ -363,7 +392,7 @@ final class CoordinatorTest {
 
     @Test
     void oneInstanceJoinsOnce() {
-        try (Coordinator coordinator = connect(node.endpoint())) {
+        try (Coordinator coordinator = client.connect(node.endpoint())) {
             coordinator.join(MEMBER);
 
             assertThatThrownBy(() -> coordinator.join(MEMBER)).isInstanceOf(IllegalArgumentException.class);
@@ -372,27 +401,14 @@ final class CoordinatorTest {
 
     @Test
     void closingWithoutAnyNodeIsClean() throws IOException {
-        Coordinator coordinator = connectImpatiently(unreachable());
+        Coordinator coordinator =
+                client.connect(Coordinator.to(List.of(unreachable())).closeTimeout(Duration.ofMillis(500)));
         coordinator.join(MEMBER, listener);
 
         coordinator.close();
 
         assertThatThrownBy(() -> coordinator.join(MEMBER)).isInstanceOf(IllegalStateException.class);
         assertThat(notified).isEmpty();
-    }
-
-    /** No request is repeated because the machine pauses. */
-    private static Coordinator connect(Endpoint... endpoints) {
-        return Coordinator.to(List.of(endpoints))
-                .attemptTimeout(Duration.ofSeconds(15))
-                .connect();
-    }
-
-    private static Coordinator connectImpatiently(Endpoint... endpoints) {
-        return Coordinator.to(List.of(endpoints))
-                .attemptTimeout(Duration.ofSeconds(2))
-                .closeTimeout(Duration.ofSeconds(3))
-                .connect();
     }
 
     private static Function<CheckInRequest, Optional<CheckInResponse>> grant(long epoch, long validMillis) {
@@ -403,8 +419,12 @@ final class CoordinatorTest {
         return request -> Optional.of(response);
     }
 
-    private static Function<CheckInRequest, Optional<CheckInResponse>> withShortInterval(CheckInResponse response) {
-        return always(response.toBuilder().setNextCheckInMs(50).build());
+    private static void awaitRenewal(Membership membership) {
+        Awaitility.await()
+                .until(() -> membership
+                        .lease()
+                        .filter(lease -> lease.remaining().toSeconds() > 90)
+                        .isPresent());
     }
 
     private static Endpoint unreachable() {
@@ -413,7 +433,7 @@ final class CoordinatorTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

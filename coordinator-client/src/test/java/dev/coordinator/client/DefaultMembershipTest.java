@@ -3,8 +3,7 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.internal.EventLoop;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +39,9 @@ final class DefaultMembershipTest {
     void clientForgetsAMembershipBeforeItsEndIsReported() {
         List<Boolean> reported = new ArrayList<>();
         Random random = new Random(1);
+        ManualTime time = new ManualTime();
+        LeaseClock clock = LeaseClock.of(time);
+        time.withoutUptime(); // Each reading of the clock fails.
         DefaultMembership membership = new DefaultMembership(
                 new InstanceRun("billing", "billing-1", 5),
                 List.of(),
@@ -52,9 +54,7 @@ final class DefaultMembershipTest {
                     public void onStandby(StandbyReason reason) {}
                 },
                 new DefaultMembership.ClientContext(
-                        () -> {
-                            throw new UncheckedIOException(new IOException("no clock"));
-                        },
+                        clock,
                         SAME_THREAD,
                         new ConnectionManager(
                                 Endpoint.parseAll("n1"),

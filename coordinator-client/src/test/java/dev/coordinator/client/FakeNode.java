@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import com.google.protobuf.Int32Value;
 import dev.coordinator.client.internal.NodeProbe;
 import dev.coordinator.v1.CheckInRequest;
@@ -98,7 +100,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     static <T> T taken(BlockingQueue<T> queue) throws InterruptedException {
-        T taken = queue.poll(20, TimeUnit.SECONDS);
+        T taken = queue.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         if (taken == null) {
             throw new AssertionError("nothing came in time");
         }

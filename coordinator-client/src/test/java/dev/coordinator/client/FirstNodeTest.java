@@ -1,10 +1,12 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.GrpcChannels;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInResponse;
 import io.grpc.InsecureChannelCredentials;
 import java.time.Duration;
@@ -20,9 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Return of a client to the node that it chose first. */
 final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, CheckInConnection.ResponseHandler {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    private final ClientEventLoop loop = new ClientEventLoop();
+    private final ClientEventLoop loop = new ClientEventLoop(new ManualTime());
     private final AtomicInteger responses = new AtomicInteger();
     private final AtomicInteger moves = new AtomicInteger();
     private long nanos;
@@ -44,11 +44,11 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
                 onLoop(manager, it -> it.reportUnresponsive(it.current(), true));
                 request(manager);
 
-                await().atMost(PATIENCE).until(() -> tenMinutesLater(manager, first.probes) >= 2);
+                await().until(() -> tenMinutesLater(manager, first.probes) >= 2);
                 assertThat(moves).hasValue(1);
 
                 first.healthy = true;
-                await().atMost(PATIENCE).until(() -> tenMinutesLater(manager, moves) == 2);
+                await().until(() -> tenMinutesLater(manager, moves) == 2);
                 assertThat(first.leaves).hasSize(1);
                 request(manager);
                 assertThat(first.leaves).hasSize(2);
@@ -70,11 +70,11 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
         int before = responses.get();
         InstanceRun run = new InstanceRun("billing", "billing-1", 5);
         onLoop(manager, it -> it.current().send(run, new MembershipRequest.LeaveMessage(1), this));
-        await().atMost(PATIENCE).until(() -> responses.get() > before);
+        await().until(() -> responses.get() > before);
     }
 
     private void onLoop(ConnectionManager manager, Consumer<ConnectionManager> job) throws Exception {
-        CompletableFuture.runAsync(() -> job.accept(manager), loop).get(30, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(() -> job.accept(manager), loop).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override

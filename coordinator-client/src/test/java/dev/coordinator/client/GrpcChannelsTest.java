@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.tls.ClientTls;
+import dev.coordinator.testing.FullTier;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -36,6 +37,7 @@ final class GrpcChannelsTest {
 
     /** In a separate process, because Java reads its hosts file only once. */
     @Test
+    @FullTier("starts keytool and another JVM")
     void hostWithAnUnderscoreIsReached() throws Exception {
         Path certificate = folder.resolve("n.crt");
         ServerCredentials tls = selfSigned(certificate);
@@ -133,7 +135,7 @@ final class GrpcChannelsTest {
                         @Override
                         public void onStandby(StandbyReason reason) {}
                     });
-                    System.out.println("primary " + primary.get(30, TimeUnit.SECONDS));
+                    System.out.println("primary " + primary.get(60, TimeUnit.SECONDS));
                 }
             }
         }

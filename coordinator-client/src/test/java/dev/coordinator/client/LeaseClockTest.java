@@ -1,49 +1,48 @@
 package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
-import dev.coordinator.client.SuspendAwareClock.UptimeFile;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Clock that measures leases. */
 final class LeaseClockTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private long monotonic = 5 * SECOND;
-    private long wall = 1_000_000 * SECOND;
-    private final SuspendAwareClock stepped =
-            new SuspendAwareClock(() -> monotonic, () -> wall, SuspendAwareClock.TOLERANCE_NANOS);
+    private final ManualTime time = new ManualTime().setUptime(Duration.ofSeconds(5_000));
+    private final LeaseClock clock = LeaseClock.of(time);
+
+    private final ManualTime timeWithoutUptime = new ManualTime().withoutUptime();
+    private final LeaseClock stepped = LeaseClock.of(timeWithoutUptime);
 
     @Test
     void wallClockThatJumpsAheadCountsAsSuspension() {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(100));
 
-        monotonic += SECOND;
-        wall += 99 * SECOND;
+        timeWithoutUptime.advance(Duration.ofSeconds(1));
+        moveWallClock(98 * SECOND);
         assertThat(stepped.read().isPast(end)).isFalse();
 
-        wall += SECOND;
+        moveWallClock(SECOND);
         assertThat(stepped.read().isPast(end)).isTrue();
     }
 
     @Test
     void wallClockSetBackDoesNotLengthenALease() {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(100));
-        wall -= 3600 * SECOND;
+        moveWallClock(-3600 * SECOND);
         stepped.read();
 
-        monotonic += 10 * SECOND;
-        wall += 100 * SECOND;
+        timeWithoutUptime.advance(Duration.ofSeconds(10));
+        moveWallClock(90 * SECOND);
 
         assertThat(stepped.read().isPast(end)).isTrue();
     }
@@ -53,7 +52,7 @@ final class LeaseClockTest {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(1));
 
         for (int i = 0; i < 1_000; i++) {
-            wall += 1_000_000;
+            moveWallClock(1_000_000);
             stepped.read();
         }
 
@@ -65,7 +64,7 @@ final class LeaseClockTest {
         ClockDeadline end = stepped.read().after(Duration.ofSeconds(1));
 
         for (int i = 0; i < 10_000; i++) {
-            wall += i % 2 == 0 ? 2_000_000 : -2_000_000;
+            moveWallClock(i % 2 == 0 ? 2_000_000 : -2_000_000);
             stepped.read();
         }
 
@@ -74,92 +73,86 @@ final class LeaseClockTest {
 
     /** As in a sandbox whose /proc/uptime follows the wall clock. */
     @Test
-    void uptimeSetBackDoesNotLengthenALease(@TempDir Path folder) throws IOException {
-        Path uptime = folder.resolve("uptime");
-        showUptime(uptime, 5_000_00);
-        LeaseClock clock = LeaseClock.of(uptime, () -> monotonic);
+    void uptimeSetBackDoesNotLengthenALease() {
         ClockDeadline end = clock.read().after(Duration.ofSeconds(100));
 
-        monotonic += 99 * SECOND;
-        showUptime(uptime, 1_499_00);
+        time.advance(Duration.ofSeconds(99));
+        time.setUptime(Duration.ofSeconds(1_499));
         assertThat(clock.read().isPast(end)).isFalse();
 
-        monotonic += SECOND;
-        showUptime(uptime, 1_500_00);
+        time.advance(Duration.ofSeconds(1));
         assertThat(clock.read().isPast(end)).isTrue();
     }
 
     @Test
-    void suspensionCountsAlsoAfterTheUptimeWasSetBack(@TempDir Path folder) throws IOException {
-        Path uptime = folder.resolve("uptime");
-        showUptime(uptime, 5_000_00);
-        LeaseClock clock = LeaseClock.of(uptime, () -> monotonic);
+    void suspensionCountsAlsoAfterTheUptimeWasSetBack() {
         ClockDeadline end = clock.read().after(Duration.ofSeconds(100));
-        showUptime(uptime, 1_400_00);
+        time.setUptime(Duration.ofSeconds(1_401));
         clock.read();
 
-        showUptime(uptime, 1_500_00);
+        time.setUptime(Duration.ofSeconds(1_501));
 
         assertThat(clock.read().isPast(end)).isTrue();
     }
 
     @Test
-    void roundingErrorsOfTheUptimeDoNotAddUp(@TempDir Path folder) throws IOException {
-        Path uptime = folder.resolve("uptime");
-        showUptime(uptime, 500);
-        LeaseClock clock = LeaseClock.of(uptime, () -> monotonic);
+    void roundingErrorsOfTheUptimeDoNotAddUp() {
         LeaseTime first = clock.read();
 
         for (int i = 0; i < 2_000; i++) {
-            monotonic += 3_000_000;
-            showUptime(uptime, monotonic / 10_000_000);
+            time.advance(Duration.ofMillis(3));
             clock.read();
         }
 
         assertThat(clock.read().earliestNanos() - first.earliestNanos()).isEqualTo(6 * SECOND);
     }
 
-    private static void showUptime(Path file, long hundredths) throws IOException {
-        Files.writeString(file, "%d.%02d 1.00\n".formatted(hundredths / 100, hundredths % 100));
+    @Test
+    void pauseBetweenTheReadingsOfTheTwoClocksIsNoSuspension() {
+        AtomicLong pauseSeconds = new AtomicLong();
+        LeaseClock paused = LeaseClock.of(new ForwardingTime(time) {
+            @Override
+            public long uptimeNanos() {
+                time.advance(Duration.ofSeconds(pauseSeconds.getAndSet(0)));
+                return super.uptimeNanos();
+            }
+        });
+        LeaseTime first = paused.read();
+
+        pauseSeconds.set(3);
+
+        assertThat(paused.read().earliestNanos() - first.earliestNanos()).isEqualTo(3 * SECOND);
     }
 
     @Test
-    void uptimeIsReadInHundredths() throws IOException {
-        assertThat(parse("1145.83 2189.58\n")).isEqualTo(114_583);
-        assertThat(parse("0.07 0.00\n")).isEqualTo(7);
-        for (String bad : new String[] {"", "12 1", "12.3 1", "x", "12.345 1", ".12 1", "12.34"}) {
-            assertThatThrownBy(() -> parse(bad)).as(bad).isInstanceOf(IOException.class);
-        }
-    }
-
-    @Test
+    @FullTier("reads the machine's clocks")
     void clockOfThisMachineKeepsPaceWithTheMonotonicOne() {
-        LeaseClock clock = LeaseClock.ofThisMachine();
-        LeaseTime first = clock.read();
+        LeaseClock real = LeaseClock.of(Time.system());
+        LeaseTime first = real.read();
         long before = System.nanoTime();
         while (System.nanoTime() - before < 50_000_000) {
             Thread.onSpinWait();
         }
 
-        LeaseTime second = clock.read();
+        LeaseTime second = real.read();
 
         assertThat(second.latestNanos() - first.earliestNanos()).isGreaterThanOrEqualTo(50_000_000);
     }
 
     @Test
+    @FullTier("reads the machine's clocks")
     void interruptedThreadStillReadsTheClock() {
-        LeaseClock clock = LeaseClock.ofThisMachine();
+        LeaseClock real = LeaseClock.of(Time.system());
         Thread.currentThread().interrupt();
 
-        LeaseTime first = clock.read();
-        LeaseTime second = clock.read();
+        LeaseTime first = real.read();
+        LeaseTime second = real.read();
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(second.earliestNanos()).isGreaterThanOrEqualTo(first.earliestNanos());
     }
 
-    private static long parse(String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-        return UptimeFile.parse(bytes, bytes.length);
+    private void moveWallClock(long nanos) {
+        timeWithoutUptime.setWallClock(timeWithoutUptime.instant().plusNanos(nanos));
     }
 }

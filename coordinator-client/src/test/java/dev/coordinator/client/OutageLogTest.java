@@ -1,10 +1,12 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import io.grpc.InsecureServerCredentials;
@@ -28,12 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client logs once that it can't check in, and once that it can again, at the default level. */
-@Timeout(120)
+@Timeout(180)
 final class OutageLogTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Member MEMBER = Member.of("billing", "billing-1");
 
+    private final ManualClient client = new ManualClient();
     private final Logger logger = Logger.getLogger("dev.coordinator.client");
     private final List<String> logged = new CopyOnWriteArrayList<>();
     private final Handler handler = new Handler() {
@@ -53,7 +55,7 @@ final class OutageLogTest {
 
     @BeforeEach
     void listen() {
-        BackgroundLog.flush(); // Lines of earlier tests.
+        flushLog(); // Lines of earlier tests.
         logger.addHandler(handler);
     }
 
@@ -65,19 +67,20 @@ final class OutageLogTest {
     @Test
     void wrongAddressIsLoggedOnceAndItsEndToo() throws Exception {
         int port = FreePorts.draw();
-        try (Coordinator coordinator = Coordinator.to(Endpoint.parseAll("127.0.0.1:" + port))
-                .closeTimeout(Duration.ofMillis(100))
-                .connect()) {
+        try (Coordinator coordinator = client.connect(
+                Coordinator.to(Endpoint.parseAll("127.0.0.1:" + port)).closeTimeout(Duration.ofMillis(100)))) {
             Membership billing = coordinator.join(MEMBER);
-            await().atMost(PATIENCE).until(() -> !logged.isEmpty());
+            await().until(() -> !logged.isEmpty());
             assertThat(logged.get(0))
                     .startsWith("WARNING no coordinator responds")
                     .contains("127.0.0.1:" + port + ": Connection refused", "7400", "TLS");
-            assertThat(billing.status().failure()).get().asString().contains("Connection refused");
+            await().untilAsserted(() ->
+                    assertThat(billing.status().failure()).get().asString().contains("Connection refused"));
 
             try (FakeNode node = new FakeNode(port, InsecureServerCredentials.create())) {
                 node.script = request -> Optional.of(Scenario.standby());
-                await().atMost(PATIENCE).until(() -> logged.stream().anyMatch(line -> line.startsWith("INFO")));
+                client.advance(Duration.ofSeconds(5)); // Ends a request that the node received without a script.
+                await().until(() -> logged.stream().anyMatch(line -> line.startsWith("INFO")));
             }
             assertThat(logged).contains("INFO check-ins succeed again, served by coordinator=127.0.0.1:" + port);
         }
@@ -91,15 +94,15 @@ final class OutageLogTest {
         log.responseReceived();
         log.checkInSucceeded(endpoints.get(1));
         log.noResponse(endpoints.get(1), "gone");
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).isEmpty();
 
         log.noResponse(endpoints.get(0), "no answer after 5 ms");
         log.noResponse(endpoints.get(0), "no answer after 7 ms");
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).hasSize(1);
         log.noResponse(endpoints.get(0), "another reason");
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).hasSize(2);
     }
 
@@ -110,30 +113,29 @@ final class OutageLogTest {
         for (int i = 0; i < 4; i++) {
             log.checkInPostponed(endpoint, "no node leads");
         }
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).isEmpty();
 
         for (int i = 0; i < 10; i++) {
             log.checkInPostponed(endpoint, "no node leads");
         }
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).hasSize(1);
         assertThat(logged.get(0)).contains("n1:7400: no node leads");
         log.checkInSucceeded(endpoint);
-        BackgroundLog.flush();
+        flushLog();
         assertThat(logged).hasSize(2);
     }
 
     @Test
     void rejectionIsLoggedForEachInstance() throws Exception {
         try (FakeNode node = new FakeNode();
-                Coordinator coordinator =
-                        Coordinator.to(List.of(node.endpoint())).connect()) {
+                Coordinator coordinator = client.connect(node.endpoint())) {
             node.refusal = Optional.of(Status.PERMISSION_DENIED.withDescription("may not use pool billing"));
             coordinator.join(MEMBER);
             coordinator.join(Member.of("billing", "billing-2"));
 
-            await().atMost(PATIENCE).until(() -> rejections().size() == 2);
+            await().until(() -> rejections().size() == 2);
             assertThat(rejections())
                     .allMatch(line -> line.startsWith("WARNING pool=billing instance=billing-"))
                     .allMatch(line -> line.contains("PERMISSION_DENIED: may not use pool billing"));
@@ -161,20 +163,25 @@ final class OutageLogTest {
         };
         logger.addHandler(blocked);
         AtomicInteger requests = new AtomicInteger();
+        CompletableFuture<Epoch> started = new CompletableFuture<>();
         CompletableFuture<StandbyReason> stopped = new CompletableFuture<>();
         try (FakeNode node = new FakeNode();
-                Coordinator coordinator =
-                        Coordinator.to(List.of(node.endpoint())).connect()) {
+                Coordinator coordinator = client.connect(node.endpoint())) {
             node.script = request -> requests.getAndIncrement() == 0 ? Optional.of(grant()) : Optional.empty();
             coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
-                public void onPrimary(Epoch epoch) {}
+                public void onPrimary(Epoch epoch) {
+                    started.complete(epoch);
+                }
 
                 @Override
                 public void onStandby(StandbyReason reason) {
                     stopped.complete(reason);
                 }
             });
+
+            await().until(started::isDone);
+            client.advance(Duration.ofSeconds(4));
 
             assertThat(stopped.get(1, TimeUnit.MINUTES)).isEqualTo(StandbyReason.LEASE_ENDED);
         } finally {
@@ -183,12 +190,25 @@ final class OutageLogTest {
         }
     }
 
+    @Test
+    @FullTier("waits until the JDK's thread pool ends an idle thread")
+    void threadOfTheLogEndsWhenItIsIdle() {
+        flushLog();
+
+        await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("coordinator-log")));
+    }
+
+    private static void flushLog() {
+        assertThat(BackgroundLog.flush()).succeedsWithin(PATIENCE);
+    }
+
     private static CheckInResponse grant() {
         return CheckInResponse.newBuilder()
                 .setRole(Role.ROLE_PRIMARY)
                 .setEpoch(1)
                 .setLeaseValidMs(4_000)
-                .setNextCheckInMs(300)
+                .setNextCheckInMs(2_000)
                 .build();
     }
 

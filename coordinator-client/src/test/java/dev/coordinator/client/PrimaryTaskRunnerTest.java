@@ -1,7 +1,9 @@
 package dev.coordinator.client;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.ManualTime;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,17 +21,17 @@ final class PrimaryTaskRunnerTest {
                 "billing",
                 runs::add,
                 Thread::new,
-                LeaseClock.ofThisMachine(),
+                LeaseClock.of(new ManualTime()),
                 any -> stays.get(),
                 any -> {},
                 any -> {});
         work.start(epoch);
-        work.stop().get(20, TimeUnit.SECONDS);
+        work.stop().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(runs).isEmpty();
 
         stays.set(true);
         work.resume(epoch);
 
-        assertThat(runs.poll(20, TimeUnit.SECONDS)).isEqualTo(epoch);
+        assertThat(runs.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(epoch);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.testing.FullTier;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Work that ends, fails or hangs, in a client without a cluster. */
 final class WorkTest {
 
-    private final Coordinator coordinator = Coordinator.standalone();
+    private final ManualClient client = new ManualClient();
+    private final Coordinator coordinator = client.standalone();
     private final Membership billing =
             coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:80"));
     private final BlockingQueue<Long> runs = new LinkedBlockingQueue<>();
@@ -30,12 +32,14 @@ final class WorkTest {
     void taskThatFailsHandsOverAndRunsAgainAfterARest() throws InterruptedException {
         BlockingQueue<Long> begins = new LinkedBlockingQueue<>();
         billing.whilePrimaryThenHandOver(epoch -> {
-            begins.add(System.nanoTime());
+            begins.add(client.time().nanoTime());
             runs.add(epoch.number());
             throw new IllegalStateException("no\ndatabase ".repeat(100));
         });
 
         assertThat(FakeNode.taken(runs)).isEqualTo(1);
+        await().until(() -> billing.fencingToken().orElse(0) != 1);
+        client.advanceUntil(() -> !runs.isEmpty());
         assertThat(FakeNode.taken(runs)).isEqualTo(2);
         long first = FakeNode.taken(begins);
         assertThat(Duration.ofNanos(FakeNode.taken(begins) - first)).isGreaterThan(Duration.ofMillis(900));
@@ -59,6 +63,7 @@ final class WorkTest {
 
         billing.progressDeadline(Duration.ofHours(1));
         hang.release();
+        client.advanceUntil(() -> !runs.isEmpty());
         assertThat(FakeNode.taken(runs)).isEqualTo(2);
     }
 
@@ -74,7 +79,16 @@ final class WorkTest {
 
         billing.update(billing.member().address("10.0.0.8:80"));
         billing.electable();
+        client.advanceUntil(() -> !addresses.isEmpty());
         assertThat(FakeNode.taken(addresses)).contains("10.0.0.8:80");
+    }
+
+    @Test
+    @FullTier("the public factory uses the machine's time")
+    void standaloneInstanceBecomesPrimary() {
+        try (Coordinator standalone = Coordinator.standalone()) {
+            await().until(standalone.join(Member.of("billing", "billing-1"))::isPrimary);
+        }
     }
 
     @Test

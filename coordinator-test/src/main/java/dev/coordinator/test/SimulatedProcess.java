@@ -5,9 +5,11 @@ import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.SimulatedClient.Network;
 import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
 
 /** Process of the application with its client: its event loop, clock, threads and connection. */
@@ -25,6 +29,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
     private final String name;
     private final VirtualTime time;
+    private final Time realTime;
     private final SimulatedNode node;
     private final Coordinator client;
     private final List<TaskThread> taskThreads = new CopyOnWriteArrayList<>();
@@ -35,12 +40,13 @@ final class SimulatedProcess implements EventLoop, Network {
     private volatile boolean closed;
     private boolean shutdown;
 
-    SimulatedProcess(String name, VirtualTime time, SimulatedNode node, long seed) {
+    SimulatedProcess(String name, VirtualTime time, SimulatedNode node, long seed, Time realTime) {
+        this.realTime = realTime;
         this.name = name;
         this.time = time;
         this.node = node;
         this.client = SimulatedClient.connect(new SimulationContext(
-                this::readClock, this, job -> add(Duration.ZERO, new Job(job)), this::newTaskThread, this, seed));
+                new ProcessTime(), this, job -> add(Duration.ZERO, new Job(job)), this::newTaskThread, this, seed));
     }
 
     /** Job of this process, which can be cancelled. */
@@ -186,19 +192,8 @@ final class SimulatedProcess implements EventLoop, Network {
         }
     }
 
-    private long readClock() {
-        if (Thread.currentThread() instanceof TaskThread thread) {
-            // The client reads the clock to decide whether a task may start.
-            thread.setStarted();
-        }
-        if (crashed) {
-            throw new UncheckedIOException(new IOException("the process " + name + " has crashed"));
-        }
-        return time.nanos();
-    }
-
     private Thread newTaskThread(Runnable job) {
-        TaskThread thread = new TaskThread(job);
+        TaskThread thread = new TaskThread(job, realTime);
         taskThreads.add(thread);
         return thread;
     }
@@ -227,6 +222,56 @@ final class SimulatedProcess implements EventLoop, Network {
                     arrival.run();
                 }
             });
+        }
+    }
+
+    /** The simulated time as the client sees it. The client only reads the monotonic clock, and waits on its event loop. */
+    private final class ProcessTime implements Time {
+
+        @Override
+        public long nanoTime() {
+            if (Thread.currentThread() instanceof TaskThread thread) {
+                // The client reads the clock to decide whether a task may start.
+                thread.setStarted();
+            }
+            if (crashed) {
+                throw new UncheckedIOException(new IOException("the process " + name + " has crashed"));
+            }
+            return time.nanos();
+        }
+
+        @Override
+        public Instant instant() {
+            throw notSimulated();
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+            throw notSimulated();
+        }
+
+        @Override
+        public boolean await(Duration timeout, TimedWait wait) {
+            throw notSimulated();
+        }
+
+        @Override
+        public void waitOn(Object monitor, Duration timeout) {
+            throw notSimulated();
+        }
+
+        @Override
+        public Future<?> schedule(Duration delay, Runnable task) {
+            throw notSimulated();
+        }
+
+        @Override
+        public ScheduledExecutorService newScheduler(ThreadFactory threads) {
+            throw notSimulated();
+        }
+
+        private UnsupportedOperationException notSimulated() {
+            return new UnsupportedOperationException("only the monotonic clock is simulated");
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.coordinator.test;
 
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -16,12 +16,14 @@ final class TaskThread extends Thread {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(1);
 
+    private final Time realTime;
     private final CountDownLatch started = new CountDownLatch(1);
     private volatile boolean mustEnd;
     private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
 
-    TaskThread(Runnable job) {
+    TaskThread(Runnable job, Time realTime) {
         super(job);
+        this.realTime = realTime;
     }
 
     /** The client has decided whether the task may start. */
@@ -32,7 +34,7 @@ final class TaskThread extends Thread {
     /** Blocks this thread for a moment of real time, in which another thread may let simulated time pass. */
     void await(CompletableFuture<?> result) throws InterruptedException, ExecutionException, TimeoutException {
         awaited = result;
-        result.get(POLL.toMillis(), TimeUnit.MILLISECONDS);
+        realTime.get(result, POLL);
     }
 
     @Override
@@ -55,12 +57,12 @@ final class TaskThread extends Thread {
             return false;
         }
         try {
-            if (!started.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!realTime.await(MAX_WAIT, started::await)) {
                 throw new IllegalStateException("the thread " + getName() + " did not start within " + MAX_WAIT);
             }
             if (mustEnd) {
-                long begin = System.nanoTime();
-                while (runs() && System.nanoTime() - begin < MAX_WAIT.toNanos()) {
+                long begin = realTime.nanoTime();
+                while (runs() && realTime.nanoTime() - begin < MAX_WAIT.toNanos()) {
                     join(POLL.toMillis());
                 }
                 if (runs()) {

@@ -10,6 +10,7 @@ import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +22,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -73,7 +73,10 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
             Optional.empty(),
             OptionalLong.empty());
 
-    private final VirtualTime time = new VirtualTime(this::awaitTasks);
+    /** Limits the waits for the application's threads, which the simulation doesn't control. */
+    private final Time realTime = Time.system();
+
+    private final VirtualTime time = new VirtualTime(this::awaitTasks, realTime);
     private final Random random;
     private final SimulatedNode node;
     private final Map<String, SimulatedProcess> processes = new LinkedHashMap<>();
@@ -103,7 +106,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         checkOpen();
         SimulatedProcess process = processes.get(name);
         if (process == null || process.isClosed()) {
-            process = new SimulatedProcess(name, time, node, random.nextLong());
+            process = new SimulatedProcess(name, time, node, random.nextLong(), realTime);
             processes.put(name, process);
             started.add(process);
         }
@@ -130,14 +133,18 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
      * @throws IllegalStateException after 30 seconds
      */
     public void advanceUntil(BooleanSupplier condition) {
-        long begin = System.nanoTime();
+        long begin = realTime.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - begin > MAX_REAL_WAIT.toNanos()) {
+            if (realTime.nanoTime() - begin > MAX_REAL_WAIT.toNanos()) {
                 throw new IllegalStateException(
                         "the condition isn't met after " + MAX_REAL_WAIT.toSeconds() + " s of real time");
             }
             advance(SimulatedProcess.LATENCY);
-            LockSupport.parkNanos(SimulatedProcess.LATENCY.toNanos());
+            try {
+                realTime.sleep(SimulatedProcess.LATENCY);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.coordinator.test;
 
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
@@ -20,11 +20,13 @@ final class VirtualTime {
     private final PriorityQueue<ScheduledAction> events = new PriorityQueue<>(
             Comparator.comparingLong(ScheduledAction::nanos).thenComparingLong(ScheduledAction::number));
     private final Runnable afterEach;
+    private final Time realTime;
     private volatile long nanos;
     private long added;
 
     /** @param afterEach called after each event, before time passes */
-    VirtualTime(Runnable afterEach) {
+    VirtualTime(Runnable afterEach, Time realTime) {
+        this.realTime = realTime;
         this.afterEach = afterEach;
     }
 
@@ -67,7 +69,7 @@ final class VirtualTime {
     /** Waits for a limited time, because the thread that lets time pass may wait for this one. */
     private void lock() {
         try {
-            if (!running.tryLock(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!realTime.await(MAX_WAIT, running::tryLock)) {
                 throw new IllegalStateException(
                         "another thread lets the time of this cluster pass, and has not finished within "
                                 + MAX_WAIT.toSeconds() + " s of real time. Use a cluster on one thread");

@@ -10,7 +10,9 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.JobLedger;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -43,7 +45,7 @@ final class JobFaultsTest {
     private Random random = new Random(0);
     private JobLedger ledger = new JobLedger(false);
     private JobDefinition job = job(false);
-    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private final ManualTime time = new ManualTime().setWallClock(Instant.parse("2026-01-01T00:00:00Z"));
 
     @BeforeEach
     void silenceClients() {
@@ -169,7 +171,7 @@ final class JobFaultsTest {
     }
 
     private void advance(int millis) {
-        now = now.plusMillis(millis);
+        time.advance(Duration.ofMillis(millis));
         cluster.advance(Duration.ofMillis(millis));
     }
 
@@ -198,11 +200,19 @@ final class JobFaultsTest {
         JobInstance(String name, Duration skew) {
             this.name = name;
             this.skew = skew;
-            this.runner = new JobRunner(job, () -> now.plus(skew), line -> {
-                log.add(line);
-                ledger.logged(line);
-                ending = Optional.empty(); // Not confirmed.
-            });
+            this.runner = new JobRunner(
+                    job,
+                    line -> {
+                        log.add(line);
+                        ledger.logged(line);
+                        ending = Optional.empty(); // Not confirmed.
+                    },
+                    new ForwardingTime(time) {
+                        @Override
+                        public Instant instant() {
+                            return super.instant().plus(skew);
+                        }
+                    });
             this.membership = cluster.client(name).join(Member.of(POOL, name), this);
         }
 
@@ -236,14 +246,14 @@ final class JobFaultsTest {
                 if (due.isPresent() && membership.isPrimary()) {
                     ledger.started(due.get());
                     running = due;
-                    workEnds = now.plusMillis(random.nextInt(random.nextInt(10) == 0 ? 5_000 : 1_000));
+                    workEnds = time.instant().plusMillis(random.nextInt(random.nextInt(10) == 0 ? 5_000 : 1_000));
                 }
             } else if (running.isEmpty()) {
                 write = Optional.of(runner.advance(membership, epoch.get()));
                 if (write.get().isDone()) {
                     assertThat(settle()).isEmpty();
                 }
-            } else if (now.isAfter(workEnds)) {
+            } else if (time.instant().isAfter(workEnds)) {
                 finish(epoch.get());
             }
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.test;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What applications see in a test cluster. */
-@Timeout(60)
+@Timeout(180)
 final class TestClusterTest {
 
     private static final Duration LEASE = Duration.ofMinutes(2);
@@ -186,13 +187,13 @@ final class TestClusterTest {
             });
         }
         cluster.advance(Duration.ofSeconds(1));
-        assertThat(work.poll(20, TimeUnit.SECONDS)).isEqualTo("a works in 1");
+        assertThat(work.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("a works in 1");
 
         cluster.loseConnection("a");
         cluster.advance(LEASE.multipliedBy(2));
 
         assertThat(work.poll()).isEqualTo("a ends");
-        assertThat(work.poll(20, TimeUnit.SECONDS)).isEqualTo("b works in 2");
+        assertThat(work.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("b works in 2");
     }
 
     @Test

@@ -2,12 +2,12 @@ package dev.coordinator.client.internal;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
+import dev.coordinator.time.Time;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Factory of simulated clients, which the public classes don't offer to applications. */
@@ -35,14 +35,14 @@ public final class SimulatedClient {
     /**
      * Clock, threads and network of a simulated client.
      *
-     * @param clock in nanoseconds since any moment; throws {@link java.io.UncheckedIOException} if the client must not
-     *     rely on a lease any more
+     * @param time its monotonic clock measures leases, and throws {@link java.io.UncheckedIOException} if the client must
+     *     not rely on a lease any more
      * @param callbacks calls the application's listeners
      * @param taskThreads creates the threads that run tasks of the primary
      * @param seed of the random numbers that spread the requests of many clients
      */
     public record SimulationContext(
-            LongSupplier clock,
+            Time time,
             EventLoop eventLoop,
             Executor callbacks,
             ThreadFactory taskThreads,

@@ -1,6 +1,7 @@
 package dev.coordinator.client.resource;
 
 import com.google.gson.JsonObject;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -48,15 +48,14 @@ public final class FencingVerifier {
     private final String audience;
     private final VerificationKeys keys;
     private final Duration skew;
-    private final InstantSource clock;
+    private final Time time;
 
-    private FencingVerifier(
-            String cluster, String audience, VerificationKeys keys, Duration skew, InstantSource clock) {
+    private FencingVerifier(String cluster, String audience, VerificationKeys keys, Duration skew, Time time) {
         this.cluster = cluster;
         this.audience = audience;
         this.keys = keys;
         this.skew = skew;
-        this.clock = clock;
+        this.time = time;
     }
 
     /**
@@ -67,7 +66,7 @@ public final class FencingVerifier {
      * @param keys public keys of the cluster
      */
     public static FencingVerifier of(String cluster, String audience, VerificationKeys keys) {
-        return new FencingVerifier(cluster, audience, keys, Duration.ZERO, InstantSource.system());
+        return new FencingVerifier(cluster, audience, keys, Duration.ZERO, Time.system());
     }
 
     /**
@@ -75,11 +74,11 @@ public final class FencingVerifier {
      * {@code clockSkew}.
      */
     public FencingVerifier allowing(Duration clockSkew) {
-        return new FencingVerifier(cluster, audience, keys, clockSkew, clock);
+        return new FencingVerifier(cluster, audience, keys, clockSkew, time);
     }
 
-    FencingVerifier withClock(InstantSource otherClock) {
-        return new FencingVerifier(cluster, audience, keys, skew, otherClock);
+    FencingVerifier withTime(Time otherTime) {
+        return new FencingVerifier(cluster, audience, keys, skew, otherTime);
     }
 
     /**
@@ -158,7 +157,7 @@ public final class FencingVerifier {
         require(tokenAudience.equals(audience), "it is for the resource " + tokenAudience + ", not " + audience);
         require(token.pool().equals(pool), "it is for the pool " + token.pool() + ", not " + pool);
         require(token.epoch() > 0 && token.epoch() < EPOCH_LIMIT, "its epoch is invalid");
-        require(clock.instant().minus(skew).isBefore(token.expires()), "it expired at " + token.expires());
+        require(time.instant().minus(skew).isBefore(token.expires()), "it expired at " + token.expires());
         return token;
     }
 

@@ -2,6 +2,7 @@ package dev.coordinator.client.resource;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,9 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 
 /**
  * Public keys of a cluster, for a {@link FencingVerifier}.
@@ -47,14 +47,14 @@ public final class VerificationKeys {
     private static final int COORDINATE_BYTES = 32;
 
     private final Source source;
-    private final LongSupplier nanos;
+    private final Time time;
     private final ReentrantLock reading = new ReentrantLock();
     private volatile Map<String, PublicKey> known = Map.of();
     private volatile Optional<Long> triedAtNanos = Optional.empty();
 
-    VerificationKeys(Source source, LongSupplier nanos) {
+    VerificationKeys(Source source, Time time) {
         this.source = source;
-        this.nanos = nanos;
+        this.time = time;
     }
 
     /** Source of a JSON Web Key Set. */
@@ -66,7 +66,7 @@ public final class VerificationKeys {
 
     /** Returns keys that are read from a source. */
     public static VerificationKeys from(Source source) {
-        return new VerificationKeys(source, System::nanoTime);
+        return new VerificationKeys(source, Time.system());
     }
 
     /** Returns keys that are read from a file. Keep it up to date with {@code coordctl cluster keys -o json}. */
@@ -82,20 +82,20 @@ public final class VerificationKeys {
      * @param sets one URL for each node, such as {@code https://n1.example:7402/.well-known/jwks.json}
      */
     public static VerificationKeys at(HttpClient client, List<URI> sets) {
-        return at(client, sets, TIMEOUT);
+        return at(client, sets, TIMEOUT, Time.system());
     }
 
     /** @param timeout for the headers of a response, and again for its body */
-    static VerificationKeys at(HttpClient client, List<URI> sets, Duration timeout) {
+    static VerificationKeys at(HttpClient client, List<URI> sets, Duration timeout, Time time) {
         List<URI> all = List.copyOf(sets);
-        return from(() -> fetch(client, all, timeout));
+        return new VerificationKeys(() -> fetch(client, all, timeout, time), time);
     }
 
-    private static String fetch(HttpClient client, List<URI> sets, Duration timeout) throws IOException {
+    private static String fetch(HttpClient client, List<URI> sets, Duration timeout, Time time) throws IOException {
         IOException failed = new IOException("no URL of the keys was given");
         for (URI set : sets) {
             try {
-                return fetch(client, set, timeout);
+                return fetch(client, set, timeout, time);
             } catch (IOException e) {
                 e.addSuppressed(failed);
                 failed = e;
@@ -104,7 +104,7 @@ public final class VerificationKeys {
         throw failed;
     }
 
-    private static String fetch(HttpClient client, URI set, Duration timeout) throws IOException {
+    private static String fetch(HttpClient client, URI set, Duration timeout, Time time) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(set).timeout(timeout).build();
         try {
             HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -112,8 +112,7 @@ public final class VerificationKeys {
                 if (response.statusCode() != 200) {
                     throw new IOException(set + " responded with status " + response.statusCode());
                 }
-                CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .execute(() -> close(body));
+                Future<?> unused = time.schedule(timeout, () -> closeInBackground(body));
                 return new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
             }
         } catch (InterruptedException e) {
@@ -122,13 +121,15 @@ public final class VerificationKeys {
         }
     }
 
-    /** Closes the body, so that a thread that still reads it fails. */
-    private static void close(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Closes the body, so that a thread that still reads it fails. Not on the timer's thread, which must not block. */
+    private static void closeInBackground(InputStream body) {
+        Future<?> unused = CompletableFuture.runAsync(() -> {
+            try {
+                body.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     /**
@@ -157,7 +158,7 @@ public final class VerificationKeys {
     private void readLocked(Duration age) throws IOException {
         try {
             if (isOlderThan(age)) {
-                triedAtNanos = Optional.of(nanos.getAsLong());
+                triedAtNanos = Optional.of(time.nanoTime());
                 known = parse(source.read());
             }
         } catch (IOException e) {
@@ -172,7 +173,7 @@ public final class VerificationKeys {
 
     private boolean isOlderThan(Duration age) {
         return triedAtNanos
-                .map(tried -> nanos.getAsLong() - tried >= age.toNanos())
+                .map(tried -> time.nanoTime() - tried >= age.toNanos())
                 .orElse(true);
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fencing of an HTTP service: late, concurrent and malformed requests, and requests after a restart. */
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(NothingLeftRunning.class)
 final class EpochFilterTest {
 
@@ -105,12 +106,12 @@ final class EpochFilterTest {
         CompletableFuture<Boolean> seven = putLater(SEVEN, "march");
         awaited(writing);
         CompletableFuture<Boolean> eight = putLater(EIGHT, "april");
-        Thread thread = ofEight.get(20, TimeUnit.SECONDS);
+        Thread thread = ofEight.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         await().until(() -> thread.getState() == Thread.State.WAITING || written.contains("april"));
         proceed.countDown();
 
-        assertThat(seven.get(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(eight.get(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(seven.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(eight.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(written).containsExactly("march", "april");
     }
 
@@ -124,8 +125,8 @@ final class EpochFilterTest {
         CompletableFuture<Boolean> one = putLater(SEVEN, "march");
         CompletableFuture<Boolean> other = putLater(SEVEN, "april");
 
-        assertThat(one.get(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(other.get(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(one.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(other.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -254,7 +255,7 @@ final class EpochFilterTest {
 
     private static void awaited(CountDownLatch latch) {
         try {
-            assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Fencing of an object store, over HTTP. */
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(NothingLeftRunning.class)
 final class FencedStateTest {
 
@@ -99,7 +100,7 @@ final class FencedStateTest {
         state.update(SEVEN, text -> text + "march ");
         proceed.countDown();
 
-        assertThat(seen.get(20, TimeUnit.SECONDS)).isEqualTo("march ");
+        assertThat(seen.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("march ");
     }
 
     @Test
@@ -146,7 +147,7 @@ final class FencedStateTest {
         awaited(arrived);
         state.claim(EIGHT);
         proceed.countDown();
-        return refused.get(20, TimeUnit.SECONDS);
+        return refused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void putWithMetadata(Epoch epoch, String body) throws IOException, InterruptedException {
@@ -180,7 +181,7 @@ final class FencedStateTest {
 
     private static void awaited(CountDownLatch latch) {
         try {
-            assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

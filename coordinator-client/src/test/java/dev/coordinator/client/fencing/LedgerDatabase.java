@@ -1,5 +1,7 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +22,8 @@ final class LedgerDatabase implements AutoCloseable {
     private final Connection open;
 
     LedgerDatabase() throws SQLException, IOException {
-        source.setURL(
-                "jdbc:h2:mem:" + UUID.randomUUID() + ";MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE;LOCK_TIMEOUT=20000");
+        source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE;LOCK_TIMEOUT="
+                + PATIENCE.toMillis());
         open = source.getConnection();
         try (InputStream schema = LedgerDatabase.class.getResourceAsStream("schema.sql");
                 Statement statement = open.createStatement()) {

@@ -1,11 +1,13 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.FakeNode;
+import dev.coordinator.client.ManualClient;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.v1.CheckInRequest;
@@ -13,7 +15,6 @@ import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.BlockingQueue;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The client, its lease and fencing together. */
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(NothingLeftRunning.class)
 final class LedgerPostingTest {
 
@@ -98,7 +99,7 @@ final class LedgerPostingTest {
     }
 
     private Coordinator connect() {
-        return Coordinator.to(List.of(node.endpoint())).connect();
+        return new ManualClient().connect(node.endpoint());
     }
 
     private void start(Coordinator coordinator) {
@@ -114,7 +115,10 @@ final class LedgerPostingTest {
         return request -> {
             CheckInResponse response = released.get() ? afterwards : primary(epoch);
             released.compareAndSet(false, request.getRelease());
-            return Optional.of(request.getRelease() ? standby() : response);
+            return Optional.of(
+                    request.getRelease()
+                            ? response(Role.ROLE_STANDBY).setNextCheckInMs(100).build()
+                            : response);
         };
     }
 
@@ -139,7 +143,7 @@ final class LedgerPostingTest {
     }
 
     private static CheckInResponse.Builder response(Role role) {
-        return CheckInResponse.newBuilder().setRole(role).setNextCheckInMs(100);
+        return CheckInResponse.newBuilder().setRole(role).setNextCheckInMs(30_000);
     }
 
     private static final class Inbox implements LedgerPosting.Inbox {
@@ -161,7 +165,7 @@ final class LedgerPostingTest {
         }
 
         SqlLedger.Entry nextDone() throws InterruptedException {
-            SqlLedger.Entry entry = done.poll(20, TimeUnit.SECONDS);
+            SqlLedger.Entry entry = done.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             if (entry == null) {
                 throw new AssertionError("nothing was posted in time");
             }

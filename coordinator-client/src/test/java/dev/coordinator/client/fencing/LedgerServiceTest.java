@@ -7,6 +7,7 @@ import dev.coordinator.client.resource.FencingVerifier;
 import dev.coordinator.client.resource.Issuer;
 import dev.coordinator.client.resource.TokenRefusedException;
 import dev.coordinator.client.resource.VerificationKeys;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Resource that accepts only signed tokens, and also rejects old epochs. */
+@FullTier("the verifier of the guide compares the tokens with the machine's wall clock")
 final class LedgerServiceTest {
 
     private static final SqlLedger.Entry MARCH = new SqlLedger.Entry("march", "rent", 500);

@@ -1,5 +1,7 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+
 import dev.coordinator.client.Epoch;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +41,8 @@ record Race(List<Integer> accepted) {
                 begin = started;
             }
             List<Integer> accepted = new ArrayList<>();
-            for (Future<Integer> writeUntilRefused : threads.invokeAll(writers, 60, TimeUnit.SECONDS)) {
+            for (Future<Integer> writeUntilRefused :
+                    threads.invokeAll(writers, PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 accepted.add(writeUntilRefused.get());
             }
             return new Race(accepted);
@@ -50,7 +53,7 @@ record Race(List<Integer> accepted) {
 
     private static int writeUntilRefused(Write write, Epoch epoch, CountDownLatch begin, CountDownLatch started)
             throws Exception {
-        if (!begin.await(20, TimeUnit.SECONDS)) {
+        if (!begin.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("the epoch before " + epoch + " never began");
         }
         for (int number = 1; number <= WRITES; number++) {

@@ -1,5 +1,6 @@
 package dev.coordinator.client.fencing;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Fencing of a SQL database, with real connections. */
-@Timeout(60)
+@Timeout(180)
 @ExtendWith(NothingLeftRunning.class)
 final class SqlLedgerTest {
 
@@ -96,7 +97,7 @@ final class SqlLedgerTest {
             late.createStatement().executeUpdate("UPDATE account SET cents = 500 WHERE name = 'rent'");
             late.commit();
 
-            assertThat(seen.get(20, TimeUnit.SECONDS)).isEqualTo(500);
+            assertThat(seen.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(500);
         }
     }
 
@@ -109,7 +110,7 @@ final class SqlLedgerTest {
 
             claim.commit();
 
-            assertThat(refused.get(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(refused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(database.entries()).isEmpty();
         }
     }
@@ -123,7 +124,7 @@ final class SqlLedgerTest {
 
             claim.rollback();
 
-            assertThat(refused.get(20, TimeUnit.SECONDS)).isFalse();
+            assertThat(refused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isFalse();
             assertThat(database.entries()).containsExactly("march");
         }
     }

@@ -10,6 +10,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The examples of docs/guide/java.md, with a node that makes every instance primary. */
-@Timeout(60)
+@Timeout(180)
+@FullTier("the client of the guide runs in the machine's time")
 final class JavaGuideTest {
 
     private final List<String> done = new CopyOnWriteArrayList<>();

@@ -3,6 +3,7 @@ package dev.coordinator.client.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +21,8 @@ final class FencingVerifierTest {
             + "\"pool\":\"billing\",\"instance\":\"billing-1\",\"epoch\":7}";
 
     private final FencingVerifier verifier = FencingVerifier.of(
-                    "c1", "ledger", VerificationKeys.from(() -> "{\"keys\":[" + CLUSTER.jwk() + "]}"))
-            .withClock(() -> NOW);
+                    "c1", "ledger", new VerificationKeys(() -> "{\"keys\":[" + CLUSTER.jwk() + "]}", new ManualTime()))
+            .withTime(new ManualTime().setWallClock(NOW));
 
     @Test
     void tokenSignedByTheClusterIsAccepted() throws Exception {
@@ -114,9 +115,14 @@ final class FencingVerifierTest {
 
     @Test
     void failureToReadTheKeysIsAnIoException() {
-        FencingVerifier withoutKeys = FencingVerifier.of("c1", "ledger", VerificationKeys.from(() -> {
-            throw new IOException("no network");
-        }));
+        FencingVerifier withoutKeys = FencingVerifier.of(
+                "c1",
+                "ledger",
+                new VerificationKeys(
+                        () -> {
+                            throw new IOException("no network");
+                        },
+                        new ManualTime()));
 
         assertThatThrownBy(() -> withoutKeys.verify("billing", CLUSTER.sign(CLUSTER.header(), CLAIMS)))
                 .isInstanceOf(IOException.class)

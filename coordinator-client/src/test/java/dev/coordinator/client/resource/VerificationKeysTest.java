@@ -1,9 +1,11 @@
 package dev.coordinator.client.resource;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,9 +13,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 final class VerificationKeysTest {
 
@@ -23,8 +24,8 @@ final class VerificationKeysTest {
     private String set = "{\"keys\":[" + FIRST.jwk() + "]}";
     private boolean fails;
     private int reads;
-    private long nanos = -5;
-    private final VerificationKeys keys = new VerificationKeys(this::read, () -> nanos);
+    private final ManualTime time = new ManualTime();
+    private final VerificationKeys keys = new VerificationKeys(this::read, time);
 
     @Test
     void knownKeysAreReadAgainEveryFiveMinutes() throws IOException {
@@ -80,7 +81,6 @@ final class VerificationKeysTest {
     }
 
     @Test
-    @Timeout(20)
     void stalledResponseTimesOut() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
@@ -91,10 +91,16 @@ final class VerificationKeysTest {
         server.start();
         try {
             URI stalled = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");
-            VerificationKeys remote =
-                    VerificationKeys.at(HttpClient.newHttpClient(), List.of(stalled), Duration.ofSeconds(1));
+            VerificationKeys remote = VerificationKeys.at(HttpClient.newHttpClient(), List.of(stalled), PATIENCE, time);
 
-            assertThatThrownBy(() -> remote.find("k1")).isInstanceOf(IOException.class);
+            FutureTask<?> reading = new FutureTask<>(() -> remote.find("k1"));
+            new Thread(reading).start();
+
+            time.awaitTimer(PATIENCE);
+            assertThat(reading).isNotDone();
+            time.advance(PATIENCE);
+
+            assertThat(reading).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(IOException.class);
         } finally {
             server.stop(0);
         }
@@ -109,6 +115,6 @@ final class VerificationKeysTest {
     }
 
     private void pass(int seconds) {
-        nanos += TimeUnit.SECONDS.toNanos(seconds);
+        time.advance(Duration.ofSeconds(seconds));
     }
 }

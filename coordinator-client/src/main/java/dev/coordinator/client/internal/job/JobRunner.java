@@ -6,9 +6,9 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
 import dev.coordinator.client.internal.job.JobRecord.RunResult;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class JobRunner {
     private static final CompletableFuture<Void> NO_WRITE = CompletableFuture.completedFuture(null);
 
     private final JobDefinition job;
-    private final InstantSource clock;
+    private final Time time;
     private final Consumer<String> warnings;
 
     private CompletableFuture<Void> write = NO_WRITE;
@@ -46,15 +46,15 @@ public final class JobRunner {
     private Instant rejectedAt = Instant.MIN;
     private String rejection = "";
 
-    public JobRunner(JobDefinition job, InstantSource clock, Consumer<String> warnings) {
+    public JobRunner(JobDefinition job, Consumer<String> warnings, Time time) {
         this.job = job;
-        this.clock = clock;
+        this.time = time;
         this.warnings = text -> warnings.accept("Job " + job.name() + ": " + text + ".");
     }
 
     /** Commits the start of a run that is due, or another change of the record. The future never fails. */
     public CompletableFuture<?> advance(Membership membership, Epoch epoch) {
-        Instant now = clock.instant();
+        Instant now = time.instant();
         if (!now.isBefore(rejectedAt) && now.isBefore(rejectedAt.plus(RETRY_DELAY))) {
             return NO_WRITE;
         }
@@ -77,7 +77,7 @@ public final class JobRunner {
     /** Commits the end of the run. The future never fails. */
     public CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded) {
         JobRecord end = JobPlanner.finish(
-                job, started.orElseThrow(), succeeded, clock.instant().getEpochSecond());
+                job, started.orElseThrow(), succeeded, time.instant().getEpochSecond());
         finished = Optional.of(end);
         return commit(membership, epoch, end.toJson());
     }
@@ -128,7 +128,7 @@ public final class JobRunner {
             warnings.accept("the lease has ended before its record was confirmed; the next primary continues");
             return;
         }
-        rejectedAt = clock.instant();
+        rejectedAt = time.instant();
         String message = String.valueOf(failure.getMessage());
         if (!message.equals(rejection)) {
             rejection = message;
