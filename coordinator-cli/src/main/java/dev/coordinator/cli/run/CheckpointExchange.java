@@ -9,6 +9,7 @@ import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
+import dev.coordinator.time.Time;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,11 +48,7 @@ final class CheckpointExchange implements AutoCloseable {
     private final Path directory;
     private final Membership membership;
     private final Consumer<String> reporter;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "checkpoints");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer;
     private final List<PendingReply> writes = new ArrayList<>();
 
     private Optional<Checkpoints> published = Optional.empty();
@@ -61,10 +57,15 @@ final class CheckpointExchange implements AutoCloseable {
 
     private record PendingReply(Path file, CompletableFuture<Void> write) {}
 
-    CheckpointExchange(Path directory, Membership membership, Consumer<String> reporter) {
+    CheckpointExchange(Path directory, Membership membership, Consumer<String> reporter, Time time) {
         this.directory = directory;
         this.membership = membership;
         this.reporter = reporter;
+        this.timer = time.newScheduler(task -> {
+            Thread thread = new Thread(task, "checkpoints");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     /** The command that the program calls. */

@@ -2,9 +2,9 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.client.Membership;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -16,6 +16,7 @@ final class HealthChecker {
     private final Duration timeout;
     private final HealthState health;
     private final Consumer<String> reporter;
+    private final Time time;
     private String latestResult = "";
 
     /**
@@ -24,12 +25,18 @@ final class HealthChecker {
      * @param timeout after which the command and its process group are killed, which counts as a failure
      */
     HealthChecker(
-            ProcessSpec command, Duration interval, Duration timeout, int failuresNeeded, Consumer<String> reporter) {
+            ProcessSpec command,
+            Duration interval,
+            Duration timeout,
+            int failuresNeeded,
+            Consumer<String> reporter,
+            Time time) {
         this.command = command;
         this.interval = interval;
         this.timeout = timeout;
         this.health = new HealthState(failuresNeeded);
         this.reporter = reporter;
+        this.time = time;
     }
 
     /**
@@ -59,7 +66,7 @@ final class HealthChecker {
                 () -> {
                     try {
                         while (true) {
-                            TimeUnit.MILLISECONDS.sleep(interval.toMillis());
+                            time.sleep(interval);
                             if (health.update(runCommand())) {
                                 report(membership);
                             }
@@ -94,7 +101,7 @@ final class HealthChecker {
 
     private boolean awaitExit(Process process) throws InterruptedException {
         try {
-            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (time.await(timeout, process::waitFor)) {
                 latestResult = "exited with " + process.exitValue();
                 return process.exitValue() == 0;
             }

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CommonOptions;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -158,7 +159,7 @@ final class ProgramOptions {
         return new RestartPolicy(restart, restartDelay, restartMaxDelay, restartLimit, random);
     }
 
-    Optional<HealthChecker> health(Map<String, String> environment, Consumer<String> reporter) {
+    Optional<HealthChecker> health(Map<String, String> environment, Consumer<String> reporter, Time time) {
         CommonOptions.requireRange("--health-failures", healthFailures, 1, Integer.MAX_VALUE);
         requireTime("--health-interval", healthInterval);
         requireTime("--health-timeout", healthTimeout);
@@ -168,7 +169,8 @@ final class ProgramOptions {
                         healthInterval,
                         healthTimeout,
                         healthFailures,
-                        reporter));
+                        reporter,
+                        time));
     }
 
     Optional<ProcessSpec> onPrimary(Map<String, String> environment) {

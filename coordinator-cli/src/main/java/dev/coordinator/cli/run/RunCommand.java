@@ -9,6 +9,7 @@ import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -18,8 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,11 +114,11 @@ public final class RunCommand extends CliCommand {
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
-    private InstantSource clock = InstantSource.system();
+    private Optional<Time> scheduleTime = Optional.empty();
 
-    /** Replaces the wall clock of the schedule. */
-    void setClock(InstantSource wallClock) {
-        clock = wallClock;
+    /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
+    void setScheduleTime(Time time) {
+        scheduleTime = Optional.of(time);
     }
 
     @Override
@@ -142,7 +141,7 @@ public final class RunCommand extends CliCommand {
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
-        Optional<HealthChecker> healthChecker = options.health(environment, this::report);
+        Optional<HealthChecker> healthChecker = options.health(environment, this::report, context.time());
         Path checkpoints = StateDirectory.checkpointDirectory(root, pool, instance);
         Map<String, String> ofPrimary = new TreeMap<>(environment);
         ofPrimary.put(
@@ -166,7 +165,7 @@ public final class RunCommand extends CliCommand {
         if (job.isPresent() && options.restartsProgram()) {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
         }
-        return job.map(definition -> new JobRunner(definition, clock, this::report));
+        return job.map(definition -> new JobRunner(definition, this::report, scheduleTime.orElseGet(context::time)));
     }
 
     private RunConfig runConfig(Map<String, String> environment) {
@@ -216,7 +215,9 @@ public final class RunCommand extends CliCommand {
 
     /** Time stamp in the format of 'join'; empty for the journal, which adds its own. */
     private String time() {
-        return isJournal() ? "" : context.layout().logTime(ZonedDateTime.now(context.zone())) + " ";
+        return isJournal()
+                ? ""
+                : context.layout().logTime(context.time().instant().atZone(context.zone())) + " ";
     }
 
     /** Whether standard error is connected to the journal: systemd passes its device and inode as DEVICE:INODE. */

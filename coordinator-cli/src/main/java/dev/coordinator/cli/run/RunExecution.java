@@ -13,6 +13,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -35,6 +36,7 @@ final class RunExecution {
     private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(2);
 
     private final CommandContext context;
+    private final Time time;
     private final Member member;
     private final StateDirectory directory;
     private final Optional<HealthChecker> healthChecker;
@@ -52,6 +54,7 @@ final class RunExecution {
             Path checkpointDirectory,
             Consumer<String> reporter) {
         this.context = context;
+        this.time = context.time();
         this.member = member;
         this.directory = directory;
         this.healthChecker = healthChecker;
@@ -62,10 +65,10 @@ final class RunExecution {
 
     /** Executes the run and returns the exit status. */
     int execute(RunConfig runConfig) throws InterruptedException {
-        Supervisor supervisor = new Supervisor(runConfig, UptimeClock.system(), reporter);
+        Supervisor supervisor = new Supervisor(runConfig, reporter, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
         boolean mayBegin = directory.awaitEndOfEarlierPrograms(
-                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal)
+                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal, time)
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
         if (!mayBegin) {
             return supervisor.signalExitStatus();
@@ -76,7 +79,8 @@ final class RunExecution {
             Membership membership = coordinator.join(member, run, supervisor);
             healthChecker.ifPresent(each -> each.startReporting(membership));
             Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
-            try (CheckpointExchange checkpoints = new CheckpointExchange(checkpointDirectory, membership, reporter)) {
+            try (CheckpointExchange checkpoints =
+                    new CheckpointExchange(checkpointDirectory, membership, reporter, time)) {
                 checkpoints.start();
                 return supervisor.supervise(membership, new StandbyMonitor(membership, run), checkpoints::update);
             } finally {
@@ -91,7 +95,7 @@ final class RunExecution {
         } catch (IllegalArgumentException e) {
             throw new UsageException("--sign-for: " + e.getMessage() + ".");
         }
-        return TokenFileWriter.start(config.file(), membership::signedFencingToken, reporter);
+        return TokenFileWriter.start(config.file(), membership::signedFencingToken, reporter, time);
     }
 
     /** Periodic check while this instance is a standby. */
@@ -99,8 +103,9 @@ final class RunExecution {
 
         private final Membership membership;
         private final Incarnation run;
-        private final CheckInFailureReporter failures = new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter);
-        private final long noteAt = System.nanoTime() + context.timeout().toNanos();
+        private final CheckInFailureReporter failures =
+                new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
+        private final long noteAt = time.nanoTime() + context.timeout().toNanos();
         private final Set<String> leaseNotices = new HashSet<>();
         private boolean registered;
         private boolean noticePrinted;
@@ -128,7 +133,7 @@ final class RunExecution {
                     .filter(leaseNotices::add)
                     .ifPresent(notice -> reporter.accept("--lease-ttl is not used: " + SanitizedText.of(notice) + "."));
             failures.observe(status.failure());
-            if (!noticePrinted && role == MemberRole.UNKNOWN && System.nanoTime() - noteAt >= 0) {
+            if (!noticePrinted && role == MemberRole.UNKNOWN && time.nanoTime() - noteAt >= 0) {
                 noticePrinted = true;
                 MemberOptions.printNoResponseHint(context);
             }
@@ -152,12 +157,14 @@ final class RunExecution {
      */
     static final class CheckInFailureReporter {
 
+        private final Time time;
         private final Duration minDuration;
         private final Consumer<String> reporter;
         private final Set<String> reported = new HashSet<>();
         private OptionalLong failingSince = OptionalLong.empty();
 
-        CheckInFailureReporter(Duration minDuration, Consumer<String> reporter) {
+        CheckInFailureReporter(Duration minDuration, Consumer<String> reporter, Time time) {
+            this.time = time;
             this.minDuration = minDuration;
             this.reporter = reporter;
         }
@@ -172,7 +179,7 @@ final class RunExecution {
                 }
                 return;
             }
-            long now = System.nanoTime();
+            long now = time.nanoTime();
             failingSince = OptionalLong.of(failingSince.orElse(now));
             if (now - failingSince.getAsLong() >= minDuration.toNanos() && reported.add(kind(failure.get()))) {
                 reporter.accept("Check-ins fail: " + SanitizedText.of(failure.get()) + "; retrying.");

@@ -3,6 +3,7 @@ package dev.coordinator.cli.run;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.client.Incarnation;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -137,19 +137,19 @@ final class StateDirectory implements AutoCloseable {
      * @return false if the run is to end
      * @throws RunRejectedException when a program is still alive after {@code timeout}
      */
-    boolean awaitEndOfEarlierPrograms(Duration timeout, Predicate<Duration> ends) {
+    boolean awaitEndOfEarlierPrograms(Duration timeout, Predicate<Duration> ends, Time time) {
         try {
-            if (isProgramGone()) {
+            if (isProgramGone(time)) {
                 earlierRunsEnded = haveEarlierRunsEnded();
                 return true;
             }
             reporter.accept("The program of an earlier run is still being stopped; waiting for it.");
-            long end = System.nanoTime() + timeout.toNanos();
-            while (System.nanoTime() - end < 0) {
+            long end = time.nanoTime() + timeout.toNanos();
+            while (time.nanoTime() - end < 0) {
                 if (ends.test(POLL_INTERVAL)) {
                     return false;
                 }
-                if (isProgramGone()) {
+                if (isProgramGone(time)) {
                     earlierRunsEnded = haveEarlierRunsEnded();
                     return true;
                 }
@@ -214,21 +214,21 @@ final class StateDirectory implements AutoCloseable {
         history = next;
     }
 
-    private boolean isProgramGone() throws IOException {
-        return isUnlocked()
+    private boolean isProgramGone(Time time) throws IOException {
+        return isUnlocked(time)
                 && ProcessGroupRecord.read(programLock)
                         .filter(record -> !record.liveProcesses().isEmpty())
                         .isEmpty();
     }
 
     /** Whether no program holds the lock. Returns false if the check itself was interrupted, as by Ctrl-C. */
-    private boolean isUnlocked() throws IOException {
+    private boolean isUnlocked(Time time) throws IOException {
         Process flock = new ProcessBuilder("flock", "-x", "-n", programLock.toString(), "true")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            return flock.waitFor(LOCK_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) && flock.exitValue() == 0;
+            return time.await(LOCK_CHECK_TIMEOUT, flock::waitFor) && flock.exitValue() == 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -12,6 +12,7 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
 import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -55,6 +55,7 @@ final class Supervisor implements PrimaryListener {
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
     private final RunConfig runConfig;
+    private final Time time;
     private final UptimeClock uptimeClock;
     private final Consumer<String> reporter;
     private final Deque<String> signals = new ArrayDeque<>();
@@ -71,9 +72,10 @@ final class Supervisor implements PrimaryListener {
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
 
-    Supervisor(RunConfig runConfig, UptimeClock uptimeClock, Consumer<String> reporter) {
+    Supervisor(RunConfig runConfig, Consumer<String> reporter, Time time) {
         this.runConfig = runConfig;
-        this.uptimeClock = uptimeClock;
+        this.time = time;
+        this.uptimeClock = new UptimeClock(time);
         this.reporter = reporter;
         this.budget = runConfig.budget();
     }
@@ -124,8 +126,8 @@ final class Supervisor implements PrimaryListener {
 
     /** Waits up to this time for a signal that ends the run. Returns whether there was one. */
     synchronized boolean awaitEndingSignal(Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (endingSignal.isEmpty() && System.nanoTime() - end < 0) {
+        long end = time.nanoTime() + timeout.toNanos();
+        while (endingSignal.isEmpty() && time.nanoTime() - end < 0) {
             pause(POLL_INTERVAL);
         }
         return endingSignal.isPresent();
@@ -228,8 +230,8 @@ final class Supervisor implements PrimaryListener {
         try {
             Process process = UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT);
             wakeOnExit(process);
-            long end = System.nanoTime() + runConfig.hookTimeout().toNanos();
-            while (process.isAlive() && System.nanoTime() - end < 0) {
+            long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
+            while (process.isAlive() && time.nanoTime() - end < 0) {
                 pause(POLL_INTERVAL);
             }
             if (process.isAlive()) {
@@ -254,7 +256,7 @@ final class Supervisor implements PrimaryListener {
     /** Waits, and releases the monitor so that other threads can report events. */
     private void pause(Duration longest) {
         try {
-            TimeUnit.MILLISECONDS.timedWait(this, longest.toMillis());
+            time.waitOn(this, longest);
         } catch (InterruptedException e) {
             endingSignal = endingSignal.or(() -> Optional.of("TERM"));
         }
@@ -354,9 +356,9 @@ final class Supervisor implements PrimaryListener {
 
         /** Waits for a write of the job, which ends with the lease at the latest. */
         private Optional<Instant> settle(JobRunner job, Future<?> write) {
-            long end = System.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
+            long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
             while (!write.isDone()) {
-                if (endingSignal.isPresent() && (killNow || System.nanoTime() - end >= 0)) {
+                if (endingSignal.isPresent() && (killNow || time.nanoTime() - end >= 0)) {
                     return Optional.empty();
                 }
                 pause(POLL_INTERVAL);
@@ -391,7 +393,8 @@ final class Supervisor implements PrimaryListener {
             beforeStart.run();
             WatchedProcess process;
             try {
-                process = WatchedProcess.start(spec, runConfig.programLock(), budget.stop(), currentDeadlines());
+                process = WatchedProcess.start(
+                        spec, runConfig.programLock(), budget.stop(), currentDeadlines(), uptimeClock, time);
             } catch (IOException e) {
                 reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
                 return Optional.empty();
@@ -407,13 +410,13 @@ final class Supervisor implements PrimaryListener {
 
         private void follow(WatchedProcess process, Duration longest) {
             wakeOnExit(process.process());
-            long end = System.nanoTime() + longest.toNanos();
+            long end = time.nanoTime() + longest.toNanos();
             boolean timedOut = false;
             while (process.isAlive()) {
                 if (!process.hasStarted()) {
-                    end = System.nanoTime() + longest.toNanos();
+                    end = time.nanoTime() + longest.toNanos();
                 }
-                timedOut = System.nanoTime() - end >= 0;
+                timedOut = time.nanoTime() - end >= 0;
                 StopDeadlines deadlines = currentDeadlines();
                 if (process.isUnwatched() && !mustStop(deadlines)) {
                     stopReason = UNGUARDED;
@@ -469,8 +472,8 @@ final class Supervisor implements PrimaryListener {
         }
 
         private boolean mustStopWithin(Duration timeout) {
-            long end = System.nanoTime() + timeout.toNanos();
-            while (!mustStop(currentDeadlines()) && System.nanoTime() - end < 0) {
+            long end = time.nanoTime() + timeout.toNanos();
+            while (!mustStop(currentDeadlines()) && time.nanoTime() - end < 0) {
                 pause(POLL_INTERVAL);
             }
             return !stopReason.isEmpty();

@@ -2,6 +2,7 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -28,18 +28,19 @@ final class TokenFileWriter implements AutoCloseable {
     private final Path file;
     private final Supplier<Optional<String>> latest;
     private final Consumer<String> reporter;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "token-file");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer;
     private Optional<String> written = Optional.empty();
     private boolean failed;
 
-    private TokenFileWriter(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter) {
+    private TokenFileWriter(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter, Time time) {
         this.file = file;
         this.latest = latest;
         this.reporter = reporter;
+        this.timer = time.newScheduler(task -> {
+            Thread thread = new Thread(task, "token-file");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     /**
@@ -47,8 +48,8 @@ final class TokenFileWriter implements AutoCloseable {
      *
      * @throws RunRejectedException when an old file can't be removed
      */
-    static TokenFileWriter start(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter) {
-        TokenFileWriter followed = new TokenFileWriter(file, latest, reporter);
+    static TokenFileWriter start(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter, Time time) {
+        TokenFileWriter followed = new TokenFileWriter(file, latest, reporter, time);
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.time.Time;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Watchdog process: ends the process group of one program at its deadlines, and when coordctl dies.
@@ -43,12 +43,14 @@ final class Watchdog {
     private static final int MAX_STOPPED_IN_A_ROW = 3;
 
     private final Process process;
+    private final UptimeClock uptimeClock;
     private final OutputStream in;
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
     private volatile boolean watching;
     private int timesStopped;
 
-    private Watchdog(Process process) {
+    private Watchdog(Process process, UptimeClock uptimeClock) {
+        this.uptimeClock = uptimeClock;
         this.process = process;
         this.in = process.getOutputStream();
     }
@@ -60,14 +62,20 @@ final class Watchdog {
      * @param onWatching runs on another thread once the watchdog watches the group
      */
     static Watchdog start(
-            long group, Path lock, String stopSignal, Duration toStop, StopDeadlines deadlines, Runnable onWatching)
+            long group,
+            Path lock,
+            String stopSignal,
+            Duration toStop,
+            StopDeadlines deadlines,
+            Runnable onWatching,
+            UptimeClock uptimeClock)
             throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder("setsid", "bash", "-s", "--", NAME).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().put(LOCK, lock.toString());
-        builder.environment().put(CLOCK_OFFSET, Long.toString(UptimeClock.SYSTEM.offset()));
+        builder.environment().put(CLOCK_OFFSET, Long.toString(uptimeClock.offset()));
         builder.environment().remove("BASH_ENV"); // Otherwise bash first runs the script that it names.
-        Watchdog watchdog = new Watchdog(builder.start());
+        Watchdog watchdog = new Watchdog(builder.start(), uptimeClock);
         Thread reader = new Thread(() -> watchdog.read(onWatching), NAME);
         reader.setDaemon(true);
         reader.start();
@@ -102,8 +110,8 @@ final class Watchdog {
     }
 
     /** Clock correction, sent before each deadline: deadlines are in the time of this process's clock. */
-    private static String clockCorrection() {
-        return "ahead " + UptimeClock.SYSTEM.offset() + "\n";
+    private String clockCorrection() {
+        return "ahead " + uptimeClock.offset() + "\n";
     }
 
     /**
@@ -111,9 +119,9 @@ final class Watchdog {
      *
      * @return whether the watchdog stopped the program at a deadline; empty if it died before it could report
      */
-    Optional<Boolean> finish(Duration timeout) {
+    Optional<Boolean> finish(Duration timeout, Time time) {
         send("done");
-        Optional<String> gone = awaitReport(timeout);
+        Optional<String> gone = awaitReport(timeout, time);
         process.destroyForcibly();
         return gone.map("gone guard"::equals);
     }
@@ -154,10 +162,9 @@ final class Watchdog {
         }
     }
 
-    private Optional<String> awaitReport(Duration timeout) {
+    private Optional<String> awaitReport(Duration timeout, Time time) {
         try {
-            String line = reports.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return Optional.ofNullable(line).filter(report -> !report.isEmpty());
+            return time.poll(reports, timeout).filter(report -> !report.isEmpty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Program in its own session and process group, under a watchdog process.
@@ -37,7 +37,7 @@ final class WatchedProcess {
     /** Minimum time between two starts of a watchdog, in case it ends at once. */
     private static final long WATCHDOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long KILL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration KILL_INTERVAL = Duration.ofMillis(100);
 
     private final Process process;
     private final Path lock;
@@ -45,22 +45,32 @@ final class WatchedProcess {
     private final ProcessGroupRecord record;
     private final Optional<String> stopSignal;
     private final Duration toStop;
-    private final UptimeClock uptimeClock = UptimeClock.system();
+    private final UptimeClock uptimeClock;
+    private final Time time;
     private Watchdog watchdog;
-    private long watchdogStarted = System.nanoTime();
+    private long watchdogStarted;
     private StopDeadlines deadlines;
     private long watchedUntil;
     private Optional<String> sentStopSignal = Optional.empty();
     private boolean started;
 
     private WatchedProcess(
-            Process process, ProcessSpec spec, Path lock, String startToken, Duration toStop, StopDeadlines deadlines)
+            Process process,
+            ProcessSpec spec,
+            Path lock,
+            String startToken,
+            Duration toStop,
+            StopDeadlines deadlines,
+            UptimeClock uptimeClock,
+            Time time)
             throws IOException {
         this.process = process;
         this.lock = lock;
         this.startToken = startToken;
         this.stopSignal = spec.stopSignal();
         this.toStop = toStop;
+        this.uptimeClock = uptimeClock;
+        this.time = time;
         this.deadlines = deadlines;
         this.watchedUntil = deadlines.stopAt();
         this.record = ProcessGroupRecord.of(process.pid());
@@ -73,7 +83,8 @@ final class WatchedProcess {
      *
      * @throws IOException when this host can't start it now
      */
-    static WatchedProcess start(ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines)
+    static WatchedProcess start(
+            ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines, UptimeClock uptimeClock, Time time)
             throws IOException {
         String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
@@ -101,7 +112,7 @@ final class WatchedProcess {
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         try {
-            return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines);
+            return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines, uptimeClock, time);
         } catch (IOException e) {
             process.destroyForcibly();
             Watchdog.signalDirectly(process.pid(), "KILL"); // The watchdog may have started it before it died.
@@ -209,7 +220,7 @@ final class WatchedProcess {
             watchdog.kill();
             return false;
         }
-        Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT));
+        Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT), time);
         if (byClock.isEmpty()) {
             killLeftovers();
         }
@@ -226,10 +237,14 @@ final class WatchedProcess {
      * restarted.
      */
     private void killLeftovers() {
-        long end = System.nanoTime() + KILL_TIMEOUT.toNanos();
-        while (!record.liveProcesses().isEmpty() && System.nanoTime() - end < 0) {
+        long end = time.nanoTime() + KILL_TIMEOUT.toNanos();
+        while (!record.liveProcesses().isEmpty() && time.nanoTime() - end < 0) {
             killWithoutWatchdog();
-            LockSupport.parkNanos(KILL_INTERVAL_NANOS);
+            try {
+                time.sleep(KILL_INTERVAL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // The processes must end all the same.
+            }
         }
     }
 
@@ -238,8 +253,9 @@ final class WatchedProcess {
     }
 
     private Watchdog newWatchdog() throws IOException {
-        watchdogStarted = System.nanoTime();
-        return Watchdog.start(process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram);
+        watchdogStarted = time.nanoTime();
+        return Watchdog.start(
+                process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram, uptimeClock);
     }
 
     /**
@@ -247,7 +263,7 @@ final class WatchedProcess {
      * #isUnwatched}.
      */
     private boolean replaceWatchdog() {
-        if (!process.isAlive() || System.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS) {
+        if (!process.isAlive() || time.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS) {
             return false;
         }
         try {

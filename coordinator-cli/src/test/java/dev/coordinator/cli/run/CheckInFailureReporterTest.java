@@ -3,6 +3,7 @@ package dev.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.run.RunExecution.CheckInFailureReporter;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ class CheckInFailureReporterTest {
             "PERMISSION_DENIED NOT_PERMITTED: reports may not check_in as \"billing-8\" in pool \"billing\"";
 
     private final List<String> reports = new ArrayList<>();
-    private final CheckInFailureReporter failures = new CheckInFailureReporter(Duration.ZERO, reports::add);
+    private final ManualTime time = new ManualTime();
+    private final CheckInFailureReporter failures = new CheckInFailureReporter(Duration.ZERO, reports::add, time);
 
     @Test
     void eachKindOfReasonIsReportedOnce() {
@@ -52,13 +54,25 @@ class CheckInFailureReporterTest {
 
     @Test
     void aShortFailureIsNotReported() {
-        CheckInFailureReporter patient = new CheckInFailureReporter(Duration.ofDays(1), reports::add);
+        CheckInFailureReporter patient = new CheckInFailureReporter(Duration.ofSeconds(2), reports::add, time);
 
         patient.observe(Optional.of(DENIED));
+        time.advance(Duration.ofMillis(1_999));
         patient.observe(Optional.of(DENIED));
         patient.observe(Optional.empty());
 
         assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void aFailureIsReportedWhenItHasLastedLongEnough() {
+        CheckInFailureReporter patient = new CheckInFailureReporter(Duration.ofSeconds(2), reports::add, time);
+
+        patient.observe(Optional.of(DENIED));
+        time.advance(Duration.ofSeconds(2));
+        patient.observe(Optional.of(DENIED));
+
+        assertThat(reports).hasSize(1);
     }
 
     private void observe(String failure) {

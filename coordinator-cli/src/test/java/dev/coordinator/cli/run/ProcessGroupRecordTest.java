@@ -3,6 +3,7 @@ package dev.coordinator.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Records by which a run finds processes of an earlier one, whatever happened to their open files. Real processes. */
-@Timeout(60)
+@Timeout(180)
+@FullTier("starts processes")
 class ProcessGroupRecordTest {
 
     /** Programs of other tests on this machine must not match. */
@@ -37,7 +39,7 @@ class ProcessGroupRecordTest {
 
     @Test
     void aProcessOfTheGroupIsFoundAfterItsLeaderEnded() throws Exception {
-        ProcessGroupRecord record = ProcessGroupRecord.of(start(Map.of(), "sleep 600 & echo $! >$0; read line"));
+        ProcessGroupRecord record = ProcessGroupRecord.of(start(Map.of(), "sleep 600 & echo $! >\"$0\"; read line"));
         long child = child();
         assertThat(record.liveProcesses()).contains(record.group(), child);
 
@@ -52,7 +54,8 @@ class ProcessGroupRecordTest {
     /** Its group is gone and its open files are closed: what is left is the environment. */
     @Test
     void aProcessInItsOwnSessionMayStillRun() throws Exception {
-        ProcessGroupRecord record = ProcessGroupRecord.of(start(PROGRAM, "setsid sleep 600 & echo $! >$0; read line"));
+        ProcessGroupRecord record =
+                ProcessGroupRecord.of(start(PROGRAM, "setsid sleep 600 & echo $! >\"$0\"; read line"));
         long child = child();
         await().until(() -> !record.liveProcesses().contains(child));
         kill(record.group());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Incarnation;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ class StateDirectoryTest {
     @TempDir
     private Path root;
 
+    private final ManualTime time = new ManualTime();
     private final List<String> messages = new ArrayList<>();
 
     @Test
@@ -150,32 +153,34 @@ class StateDirectoryTest {
     }
 
     @Test
+    @FullTier("starts flock")
     void waitingForAnEarlierProgramCanBeCancelled() throws Exception {
         try (StateDirectory directory = open("orders", "app-1", "here")) {
             Process program = new ProcessBuilder(
                             "sh",
                             "-c",
-                            "exec 9<$0; flock -s 9; echo; exec sleep 600",
+                            "exec 9<\"$0\"; flock -s 9; echo; exec sleep 600",
                             directory.programLock().toString())
                     .start();
             try {
                 assertThat(program.getInputStream().read()).isEqualTo('\n');
 
-                assertThat(directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true))
+                assertThat(directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true, time))
                         .isFalse();
-                assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false))
+                assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                         .isInstanceOf(RunRejectedException.class)
                         .hasMessageContainingAll("app-1", "orders");
             } finally {
                 program.destroyForcibly().waitFor();
             }
-            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> true))
+            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> true, time))
                     .isTrue();
         }
     }
 
     /** sudo, daemons and the child processes of many languages close inherited files. */
     @Test
+    @FullTier("starts flock")
     void aProgramThatClosedItsLockStillPreventsTheNextRun() throws Exception {
         recordRegisteredRun();
         try (StateDirectory directory = open("orders", "app-1", "here")) {
@@ -184,23 +189,23 @@ class StateDirectoryTest {
                 ProcessGroupRecord record = ProcessGroupRecord.of(program.pid());
                 record.write(directory.programLock(), "word");
                 // The group exists only when setsid has run.
-                await().pollDelay(Duration.ZERO)
-                        .until(() -> !record.liveProcesses().isEmpty());
+                await().until(() -> !record.liveProcesses().isEmpty());
 
-                assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false))
+                assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                         .isInstanceOf(RunRejectedException.class)
                         .hasMessageContainingAll("app-1", "orders", Long.toString(program.pid()));
 
             } finally {
                 program.destroyForcibly().waitFor();
             }
-            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false))
+            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                     .isTrue();
             assertThat(directory.recordNewRun().supersedes()).hasSize(1);
         }
     }
 
     @Test
+    @FullTier("starts flock")
     void aRunWhoseProgramMayStillLiveIsNotSuperseded() throws Exception {
         recordRegisteredRun();
         try (StateDirectory directory = open("orders", "app-1", "here")) {
@@ -208,7 +213,7 @@ class StateDirectoryTest {
                     ProcessGroupRecord.of(ProcessHandle.current().pid());
             new ProcessGroupRecord(1, 1, own.bootId(), "pid:[1]", false).write(directory.programLock(), "word");
 
-            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false))
+            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                     .isTrue();
             assertThat(directory.recordNewRun().supersedes()).isEmpty();
         }

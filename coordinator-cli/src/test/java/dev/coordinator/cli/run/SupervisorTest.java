@@ -1,5 +1,6 @@
 package dev.coordinator.cli.run;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,10 @@ import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
+import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,16 +33,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs under fake leases. */
-@Timeout(60)
+/** The supervisor under fake leases. */
+@Timeout(180)
 class SupervisorTest {
 
     private static final Epoch EPOCH = new Epoch(7);
+    private static final String REAL_PROGRAM = "starts a program, whose watchdog follows the machine's uptime";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     @TempDir
     private Path directory;
 
     private final List<String> term = Collections.synchronizedList(new ArrayList<>());
+    private final ManualTime time = new ManualTime();
     private final AtomicBoolean released = new AtomicBoolean();
 
     @BeforeEach
@@ -47,77 +55,84 @@ class SupervisorTest {
     }
 
     @Test
+    @FullTier(REAL_PROGRAM)
     void underAShorterLeaseTheProgramIsRestartedWithAShorterStopTimeout() throws Exception {
-        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), Time.system());
 
         CompletableFuture<Integer> run =
                 supervise(supervisor, () -> hasStarted() ? renewedEvery300Millis(20_000) : Duration.ofMinutes(1));
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> Files.readAllLines(started()).size() >= 2);
+        await().until(() -> Files.readAllLines(started()).size() >= 2);
         supervisor.onSignal("TERM");
 
-        assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
+        assertThat(run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(143);
         assertThat(term)
                 .anyMatch(line -> line.contains("7") && line.contains("LEASE_ENDING"))
                 .hasSizeGreaterThan(1);
     }
 
     @Test
+    @FullTier(REAL_PROGRAM)
     void afterAFailureTheProgramIsKilledBeforeTheLeaseIsReleased() throws Exception {
-        UptimeClock real = UptimeClock.system();
+
         String stubborn = "trap '' TERM; while :; do sleep 0.01; done";
-        Supervisor supervisor = supervisor(stubborn, Duration.ofSeconds(1), () -> {
-            if (hasStarted()) {
-                throw new IllegalStateException("no clock");
+        Supervisor supervisor = supervisor(stubborn, Duration.ofSeconds(1), new ForwardingTime(Time.system()) {
+            @Override
+            public long uptimeNanos() {
+                if (hasStarted()) {
+                    throw new IllegalStateException("no clock");
+                }
+                return super.uptimeNanos();
             }
-            return real.hundredths();
         });
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ofMinutes(1));
 
-        assertThat(run).failsWithin(Duration.ofSeconds(30)).withThrowableThat().withMessageContaining("no clock");
+        assertThat(run).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("no clock");
         long program = Long.parseLong(Files.readString(started()).strip());
         assertThat(ProcessHandle.of(program).filter(ProcessHandle::isAlive)).isEmpty();
     }
 
     /** A failed start, for example on a full disk or without memory, is not an exit of the program. */
     @Test
+    @FullTier(REAL_PROGRAM)
     void aFailedStartIsRetriedWhileTheLeaseLasts() throws Exception {
         Files.delete(lock());
         Files.createDirectory(lock());
-        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(20), Time.system());
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ofMinutes(1));
         await().until(() -> term.size() > 1); // Two messages: it is primary, and the program can't be started.
 
         Files.delete(lock());
         Files.createFile(lock());
-        await().atMost(Duration.ofSeconds(30)).until(this::hasStarted);
+        await().until(this::hasStarted);
         supervisor.onSignal("QUIT");
 
-        assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(131);
+        assertThat(run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(131);
         assertThat(released).isFalse();
     }
 
     @Test
+    @FullTier(REAL_PROGRAM)
     void aProgramThatCannotBeStartedReleasesTheLease() throws Exception {
         Files.delete(lock());
         Files.createDirectory(lock());
-        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofMillis(100), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofMillis(100), Time.system());
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> renewedEvery300Millis(1_200));
-        await().atMost(Duration.ofSeconds(30)).untilTrue(released);
+        await().untilTrue(released);
         assertThat(run).isNotDone();
         supervisor.onSignal("TERM");
 
-        assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
+        assertThat(run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(143);
         assertThat(hasStarted()).isFalse();
     }
 
     /** The settings of the pool are unknown, so the default of 10 s may be too long for its lease. */
     @Test
+    @FullTier(REAL_PROGRAM)
     void theFirstLeaseIsEnoughToStartAndIsNotUsedAgainWithoutARenewal() throws Exception {
-        Supervisor supervisor = supervisor("exec sleep 600", ofUnknownPool(), UptimeClock.system());
+        Supervisor supervisor = supervisor("exec sleep 600", ofUnknownPool(), Time.system());
         AtomicInteger readings = new AtomicInteger();
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> {
@@ -127,41 +142,69 @@ class SupervisorTest {
             readings.addAndGet(hasEnded() ? 1 : 0);
             return Duration.ofMillis(3_900); // The next renewal fails.
         });
-        await().atMost(Duration.ofSeconds(30)).until(() -> readings.get() > 10);
+        await().until(() -> readings.get() > 10);
         supervisor.onSignal("TERM");
 
-        assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
+        assertThat(run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(143);
         assertThat(Files.readAllLines(started())).hasSize(1);
         assertThat(term).anyMatch(line -> line.contains("LEASE_ENDING"));
     }
 
     @Test
+    @FullTier(REAL_PROGRAM)
     void aProgramStartedWithTheFirstLeaseIsKilledBeforeItEnds() throws Exception {
         String stubborn = "trap '' TERM; while :; do sleep 0.01; done";
-        Supervisor supervisor = supervisor(stubborn, ofUnknownPool(), UptimeClock.system());
+        Supervisor supervisor = supervisor(stubborn, ofUnknownPool(), Time.system());
 
         CompletableFuture<Integer> run = supervise(
                 supervisor, () -> hasStarted() ? StopTimeBudget.RESERVE : Duration.ofSeconds(12)); // Still held.
-        await().atMost(Duration.ofSeconds(30)).until(this::hasEnded);
+        await().until(this::hasEnded);
 
         long program = Long.parseLong(Files.readString(started()).strip());
         assertThat(ProcessHandle.of(program).filter(ProcessHandle::isAlive)).isEmpty();
         supervisor.onSignal("TERM");
-        assertThat(run.get(30, TimeUnit.SECONDS)).isEqualTo(143);
+        assertThat(run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(143);
     }
 
     @Test
     void aRejectionByTheClusterEndsTheRun() {
-        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), UptimeClock.system());
+        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ZERO);
         supervisor.onRejected("address: too long");
 
         assertThat(run)
-                .failsWithin(Duration.ofSeconds(30))
+                .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .withCauseInstanceOf(UsageException.class)
                 .withMessageContaining("address: too long");
+    }
+
+    @Test
+    void theWaitForAnEndingSignalLastsUntilItsTimeout() {
+        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
+        CompletableFuture<Boolean> signalled =
+                CompletableFuture.supplyAsync(() -> supervisor.awaitEndingSignal(POLL_INTERVAL.multipliedBy(2)));
+
+        time.advanceToNextTimer();
+        time.awaitTimer(POLL_INTERVAL);
+        assertThat(signalled).isNotDone();
+        time.advance(POLL_INTERVAL);
+
+        assertThat(signalled).succeedsWithin(PATIENCE).isEqualTo(false);
+    }
+
+    @Test
+    void aLeaseThatIsAboutToEndStartsNoProgram() {
+        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
+        CompletableFuture<Integer> run = supervise(supervisor, () -> StopTimeBudget.RESERVE);
+
+        time.advanceToNextTimer();
+        time.awaitTimer(POLL_INTERVAL);
+        supervisor.onSignal("INT");
+
+        assertThat(run).succeedsWithin(PATIENCE).isEqualTo(130);
+        assertThat(term).isEmpty();
     }
 
     private static StopTimeBudget ofUnknownPool() {
@@ -194,13 +237,13 @@ class SupervisorTest {
         return CompletableFuture.supplyAsync(() -> supervisor.supervise(membership, () -> {}, () -> {}));
     }
 
-    private Supervisor supervisor(String script, Duration toStop, UptimeClock uptimeClock) {
-        return supervisor(script, new StopTimeBudget(toStop), uptimeClock);
+    private Supervisor supervisor(String script, Duration toStop, Time source) {
+        return supervisor(script, new StopTimeBudget(toStop), source);
     }
 
     /** Supervisor of a program that first records its process id. */
-    private Supervisor supervisor(String script, StopTimeBudget budget, UptimeClock uptimeClock) {
-        ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>" + started() + "; " + script, Map.of());
+    private Supervisor supervisor(String script, StopTimeBudget budget, Time source) {
+        ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>'" + started() + "'; " + script, Map.of());
         RestartPolicy never = new RestartPolicy(
                 RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault());
         RunConfig runConfig = new RunConfig(
@@ -213,7 +256,7 @@ class SupervisorTest {
                 budget,
                 lock(),
                 false);
-        return new Supervisor(runConfig, uptimeClock, term::add);
+        return new Supervisor(runConfig, term::add, source);
     }
 
     private Path lock() {

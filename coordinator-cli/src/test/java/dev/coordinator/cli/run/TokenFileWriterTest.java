@@ -1,12 +1,13 @@
 package dev.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +19,7 @@ class TokenFileWriterTest {
     @TempDir
     Path directory;
 
+    private final ManualTime time = new ManualTime();
     private volatile Optional<String> latest = Optional.empty();
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
@@ -25,20 +27,24 @@ class TokenFileWriterTest {
     void theFileHasTheCurrentToken() throws IOException {
         Path file = Files.writeString(directory.resolve("a.token"), "of an earlier run");
 
-        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, messages::add);
+        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, messages::add, time);
         assertThat(file).doesNotExist();
 
         latest = Optional.of("first");
-        await().until(() -> Files.exists(file) && Files.readString(file).equals("first\n"));
+        poll();
+        assertThat(Files.readString(file)).isEqualTo("first\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         latest = Optional.of("second");
-        await().until(() -> Files.readString(file).equals("second\n"));
+        poll();
+        assertThat(Files.readString(file)).isEqualTo("second\n");
         latest = Optional.empty();
-        await().until(() -> !Files.exists(file));
+        poll();
+        assertThat(file).doesNotExist();
 
         latest = Optional.of("third");
-        await().until(() -> Files.exists(file));
+        poll();
+        assertThat(file).exists();
         followed.close();
         assertThat(directory).isEmptyDirectory();
         assertThat(messages).isEmpty();
@@ -49,12 +55,22 @@ class TokenFileWriterTest {
         Path gone = directory.resolve("gone");
         latest = Optional.of("first");
 
-        TokenFileWriter followed = TokenFileWriter.start(gone.resolve("a.token"), () -> latest, messages::add);
-        await().until(() -> !messages.isEmpty());
+        TokenFileWriter followed = TokenFileWriter.start(gone.resolve("a.token"), () -> latest, messages::add, time);
+        poll();
+        assertThat(messages).isNotEmpty();
         Files.createDirectory(gone);
-        await().until(() -> Files.exists(gone.resolve("a.token")));
+        poll();
+        assertThat(gone.resolve("a.token")).exists();
         followed.close();
 
         assertThat(messages).singleElement().asString().contains("a.token");
+    }
+
+    /** Lets the writer update the file once more. It sets its timer when an update has ended. */
+    private void poll() {
+        Duration interval = Duration.ofMillis(100);
+        time.awaitTimer(interval);
+        time.advance(interval);
+        time.awaitTimer(interval);
     }
 }

@@ -2,20 +2,22 @@ package dev.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class UptimeClockTest {
 
-    private final AtomicLong uptime = new AtomicLong(500_000);
-    private final AtomicLong nanos = new AtomicLong(77);
-    private final UptimeClock.MonotonicUptime clock = new UptimeClock.MonotonicUptime(uptime::get, nanos::get);
+    private final ManualTime time = new ManualTime().setUptime(Duration.ofSeconds(5_000));
+    private final UptimeClock clock = new UptimeClock(time);
 
     @Test
     void uptimeIncludesSuspension() {
         assertThat(clock.hundredths()).isEqualTo(500_000);
         passes(100);
-        uptime.addAndGet(60_000);
+        time.suspend(Duration.ofMinutes(10));
 
         assertThat(clock.hundredths()).isEqualTo(560_100);
         assertThat(clock.offset()).isZero();
@@ -25,7 +27,7 @@ final class UptimeClockTest {
     void uptimeNeverGoesBack() {
         assertThat(clock.hundredths()).isEqualTo(500_000);
         passes(1_000);
-        uptime.addAndGet(-360_000);
+        time.setUptime(Duration.ofSeconds(1_410));
         assertThat(clock.hundredths()).isEqualTo(501_000);
         passes(100);
 
@@ -36,7 +38,8 @@ final class UptimeClockTest {
     @Test
     void clockNoiseIsIgnored() {
         assertThat(clock.hundredths()).isEqualTo(500_000);
-        nanos.addAndGet(30_000_000);
+        passes(3);
+        time.setUptime(Duration.ofSeconds(5_000));
 
         assertThat(clock.hundredths()).isEqualTo(500_000);
         assertThat(clock.offset()).isZero();
@@ -45,12 +48,13 @@ final class UptimeClockTest {
     @Test
     void aPauseBetweenTwoReadingsIsNoStepBack() {
         AtomicLong pause = new AtomicLong(1_000);
-        UptimeClock.MonotonicUptime paused = new UptimeClock.MonotonicUptime(
-                () -> {
-                    passes(pause.getAndSet(0));
-                    return uptime.get();
-                },
-                nanos::get);
+        UptimeClock paused = new UptimeClock(new ForwardingTime(time) {
+            @Override
+            public long uptimeNanos() {
+                passes(pause.getAndSet(0));
+                return super.uptimeNanos();
+            }
+        });
 
         assertThat(paused.hundredths()).isEqualTo(501_000);
         assertThat(paused.hundredths()).isEqualTo(501_000);
@@ -58,7 +62,6 @@ final class UptimeClockTest {
     }
 
     private void passes(long hundredths) {
-        uptime.addAndGet(hundredths);
-        nanos.addAndGet(hundredths * 10_000_000);
+        time.advance(Duration.ofMillis(hundredths * 10));
     }
 }

@@ -1,9 +1,12 @@
 package dev.coordinator.cli.run;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,20 +23,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watchdogs and their programs, as real processes. */
-@Timeout(60)
+@Timeout(180)
+@FullTier("starts processes, whose deadlines follow the machine's uptime")
 class WatchdogTest {
 
     private static final Duration TO_STOP = Duration.ofMillis(300);
     private static final long LONG = 6_000;
 
-    /** Enough for a program to begin on a busy host. */
-    private static final long SOON = 1_000;
+    /** The program is stopped after half of it, which is enough to begin on a busy host. */
+    private static final long SOON = 1_600;
 
     @TempDir
     private Path directory;
 
     private Path lock = Path.of("");
-    private final UptimeClock uptimeClock = UptimeClock.system();
+    private final UptimeClock uptimeClock = new UptimeClock(Time.system());
     private final List<WatchedProcess> started = new ArrayList<>();
 
     @BeforeEach
@@ -50,7 +54,7 @@ class WatchdogTest {
     void aProgramReceivesItsEnvironmentAndItsStatusIsReported() throws Exception {
         Path file = directory.resolve("told");
         WatchedProcess process =
-                start("echo \"$COORDINATOR_EPOCH $1\" >" + file + "; cat >>" + file + "; exit 7", LONG);
+                start("echo \"$COORDINATOR_EPOCH $1\" >'" + file + "'; cat >>'" + file + "'; exit 7", LONG);
 
         awaitEnd(process);
         assertThat(process.exitStatus()).isEqualTo(7);
@@ -83,7 +87,7 @@ class WatchdogTest {
     /** Requested by the watchdog at the deadline, or by coordctl. */
     @Test
     void aProgramIsStoppedWithItsStopSignal() throws Exception {
-        String script = "trap '' TERM INT; trap 'exit 9' QUIT; echo >" + ready() + "; while :; do sleep 0.01; done";
+        String script = "trap '' TERM INT; trap 'exit 9' QUIT; echo >'" + ready() + "'; while :; do sleep 0.01; done";
         ProcessSpec processSpec = new ProcessSpec(List.of("bash", "-c", script), Map.of(), Optional.of("QUIT"), false);
 
         WatchedProcess forgotten = start(processSpec.forLease("17", "GRANTED"), SOON);
@@ -120,7 +124,7 @@ class WatchdogTest {
     void childProcessesOfAProgramAreKilled() throws Exception {
         Path child = directory.resolve("child");
         WatchedProcess process =
-                start("(trap '' TERM; while :; do sleep 0.01; done) & echo $! >" + child + "; exit 0", LONG);
+                start("(trap '' TERM; while :; do sleep 0.01; done) & echo $! >'" + child + "'; exit 0", LONG);
         awaitEnd(process);
 
         process.finish();
@@ -168,7 +172,8 @@ class WatchdogTest {
     }
 
     private WatchedProcess start(ProcessSpec processSpec, long within) throws Exception {
-        WatchedProcess process = WatchedProcess.start(processSpec, lock, TO_STOP, limits(within));
+        WatchedProcess process =
+                WatchedProcess.start(processSpec, lock, TO_STOP, limits(within), uptimeClock, Time.system());
         started.add(process);
         return process;
     }
@@ -178,7 +183,7 @@ class WatchdogTest {
     }
 
     private String stubborn() {
-        return "trap '' TERM; echo >" + ready() + "; while :; do sleep 0.01; done";
+        return "trap '' TERM; echo >'" + ready() + "'; while :; do sleep 0.01; done";
     }
 
     private StopDeadlines limits(long within) {
@@ -187,7 +192,8 @@ class WatchdogTest {
     }
 
     private static void awaitEnd(WatchedProcess process) throws InterruptedException {
-        assertThat(process.process().waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.process().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
     }
 
     private boolean isLocked() throws Exception {
