@@ -6,6 +6,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,8 +38,9 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     private final Duration stopTimeout;
     private final ObjectProvider<PrimaryLifecycle> beans;
     private final ApplicationEventPublisher events;
-    private final PrimaryRuns runs = new PrimaryRuns(this::holds);
-    private volatile Electability electability = new Electability(Optional::empty);
+    private final Time time;
+    private final PrimaryRuns runs;
+    private volatile Electability electability;
 
     /** Beans whose start has returned, the last one first. */
     private final Deque<PrimaryLifecycle> started = new ConcurrentLinkedDeque<>();
@@ -58,12 +60,16 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
             BiFunction<Member, PrimaryListener, Membership> pool,
             Duration stopTimeout,
             ObjectProvider<PrimaryLifecycle> beans,
-            ApplicationEventPublisher events) {
+            ApplicationEventPublisher events,
+            Time time) {
         this.member = member;
         this.pool = pool;
         this.stopTimeout = stopTimeout;
         this.beans = beans;
         this.events = events;
+        this.time = time;
+        this.runs = new PrimaryRuns(this::holds, time);
+        this.electability = new Electability(Optional::empty, time);
     }
 
     /** Returns a membership of the same instance in another pool. It runs methods only: no beans, and no events. */
@@ -73,7 +79,8 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
                 pool,
                 stopTimeout,
                 new StaticListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
-                event -> {});
+                event -> {},
+                time);
     }
 
     Electability electability() {
@@ -99,7 +106,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         Membership membership;
         synchronized (this) { // Callbacks wait until the membership is known.
             membership = pool.apply(member.get(), this);
-            electability = new Electability(() -> Optional.of(membership));
+            electability = new Electability(() -> Optional.of(membership), time);
             joined = Optional.of(membership);
         }
         if (beans.stream().findAny().isPresent()) {
@@ -278,7 +285,10 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         boolean interrupted = false;
         while (thread.isAlive() && !runs.isClosing(thread) && condition.getAsBoolean()) {
             try {
-                thread.join(PrimaryRuns.LEASE_CHECK_INTERVAL.toMillis());
+                time.await(PrimaryRuns.LEASE_CHECK_INTERVAL, (amount, unit) -> {
+                    unit.timedJoin(thread, amount);
+                    return !thread.isAlive();
+                });
             } catch (InterruptedException e) {
                 interrupted = true;
             }

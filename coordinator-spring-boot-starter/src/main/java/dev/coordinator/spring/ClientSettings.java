@@ -6,8 +6,10 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.time.Time;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ final class ClientSettings {
 
     private ClientSettings() {}
 
-    static Coordinator connect(CoordinatorProperties properties) {
+    static Coordinator connect(CoordinatorProperties properties, Time time) {
         if (properties.endpoints().isEmpty()) {
             throw new SettingException(
                     "coordinator.endpoints is missing.",
@@ -45,7 +47,7 @@ final class ClientSettings {
             check("coordinator.token-file", token::get);
             builder.token(token);
         }
-        return builder.connect();
+        return ClientTime.set(builder, time).connect();
     }
 
     private static Optional<ClientTls> tls(CoordinatorProperties.Tls files) {

@@ -2,10 +2,12 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Membership;
+import dev.coordinator.time.Time;
 import java.util.Optional;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -26,8 +28,8 @@ public class CoordinatorAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnProperty(name = "coordinator.enabled", havingValue = "true", matchIfMissing = true)
-    Coordinator coordinator(CoordinatorProperties properties) {
-        return ClientSettings.connect(properties);
+    Coordinator coordinator(CoordinatorProperties properties, BeanFactory factory) {
+        return ClientSettings.connect(properties, timeOf(factory));
     }
 
     @Bean
@@ -36,13 +38,18 @@ public class CoordinatorAutoConfiguration {
             ObjectProvider<Coordinator> coordinator,
             Environment environment,
             ObjectProvider<PrimaryLifecycle> beans,
-            ApplicationEventPublisher events) {
+            ApplicationEventPublisher events,
+            BeanFactory factory) {
+        Time time = timeOf(factory);
         return new ApplicationMembership(
                 () -> ClientSettings.member(properties, environment),
-                properties.enabled() ? coordinator.getObject()::join : LocalMembership::new,
+                properties.enabled()
+                        ? coordinator.getObject()::join
+                        : (member, listener) -> new LocalMembership(member, listener, time),
                 properties.stopTimeout(),
                 beans,
-                events);
+                events,
+                time);
     }
 
     /** The application joins only after it has started, so calls are passed on to the membership that exists then. */
@@ -90,5 +97,10 @@ public class CoordinatorAutoConfiguration {
     @Bean
     static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(ObjectProvider<JobPools> pools, Environment environment) {
         return new PrimaryOnlyPostProcessor(call -> pools.getObject().invoke(call), environment);
+    }
+
+    /** Returns the time of this machine, unless a test has registered another one. */
+    static Time timeOf(BeanFactory factory) {
+        return factory.getBeanProvider(Time.class).getIfAvailable(Time::system);
     }
 }

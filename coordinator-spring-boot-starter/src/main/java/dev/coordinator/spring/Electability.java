@@ -1,12 +1,11 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Membership;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -22,12 +21,14 @@ final class Electability {
     private static final int MAX_REASON = 256;
 
     private final Supplier<Optional<Membership>> joined;
+    private final Time time;
     private Optional<String> declared = Optional.empty();
     private Optional<String> overrun = Optional.empty();
     private int overruns;
 
-    Electability(Supplier<Optional<Membership>> joined) {
+    Electability(Supplier<Optional<Membership>> joined, Time time) {
         this.joined = joined;
+        this.time = time;
     }
 
     /** @param reason empty if the application declares that the instance may be primary */
@@ -56,18 +57,11 @@ final class Electability {
         if (joined.get()
                 .filter(membership -> membership.isPrimary() && !(membership instanceof LocalMembership))
                 .isPresent()) {
-            Future<?> unused = after(REST, this::endOverrun);
+            Future<?> unused = time.schedule(REST, this::endOverrun);
         } else if (--overruns == 0) {
             overrun = Optional.empty();
             report(declared);
         }
-    }
-
-    /** Runs a short action on Java's own timer thread. To cancel the result also removes the timer. */
-    private static Future<?> after(Duration delay, Runnable action) {
-        CompletableFuture<Boolean> timer = new CompletableFuture<>();
-        Future<?> unused = timer.thenRun(action);
-        return timer.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Maximum duration of one run. */
@@ -86,7 +80,7 @@ final class Electability {
         }
 
         synchronized void start() {
-            timer = Optional.of(after(duration, this::exceed));
+            timer = Optional.of(time.schedule(duration, this::exceed));
         }
 
         /** Returns whether the thread was interrupted for this limit. */
@@ -94,7 +88,7 @@ final class Electability {
             ended = true;
             timer.ifPresent(pending -> pending.cancel(false));
             if (exceeded) {
-                Future<?> unused = after(REST, Electability.this::endOverrun);
+                Future<?> unused = time.schedule(REST, Electability.this::endOverrun);
             }
             return exceeded;
         }

@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.spring.MethodSettings.JobAttributes;
+import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
 import java.util.List;
@@ -101,6 +102,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
 
         private void processRecorded(Scheduled scheduled, Method method, Object bean, JobAttributes job) {
+            Time time = CoordinatorAutoConfiguration.timeOf(factory.orElseThrow());
             String zone = resolver.resolveStringValue(scheduled.zone());
             JobRegistrar.Diversion diversion = new JobRegistrar.Diversion(
                     zone == null || zone.isEmpty()
@@ -108,7 +110,8 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                             : StringUtils.parseTimeZoneString(zone).toZoneId(),
                     schedule -> schedule(
                             job.name(),
-                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule))));
+                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule), time)),
+                    time);
             registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
         }
 
@@ -151,7 +154,8 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     qualifier,
                     registrar,
                     SingletonSupplier.of(() -> beans.getBean(JobPools.class).membershipOf(method))::obtain,
-                    isPeriodic.get());
+                    isPeriodic.get(),
+                    CoordinatorAutoConfiguration.timeOf(beans));
         }
 
         private static boolean isJob(Method method) {

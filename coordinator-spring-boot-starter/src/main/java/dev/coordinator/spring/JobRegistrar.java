@@ -1,6 +1,7 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -23,7 +24,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
     /** @param target receives the schedule */
-    record Diversion(ZoneId zone, Function<JobSchedule, @Nullable ScheduledTask> target) {}
+    record Diversion(ZoneId zone, Function<JobSchedule, @Nullable ScheduledTask> target, Time time) {}
 
     /** Diverts what the action schedules on this thread. */
     void divert(Diversion to, Runnable action) {
@@ -42,7 +43,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             return super.scheduleCronTask(task);
         }
         CronExpression cron = CronExpression.parse(task.getExpression());
-        if (cron.next(LocalDateTime.now(to.zone())) == null) {
+        if (cron.next(LocalDateTime.ofInstant(to.time().instant(), to.zone())) == null) {
             throw new IllegalArgumentException("the job is never due: " + cron);
         }
         JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());

@@ -13,6 +13,7 @@ import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.PrimaryTask;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -46,7 +46,8 @@ final class LocalMembership implements Membership {
     private final Object writeLock = new Object();
 
     private final AtomicBoolean isWatched = new AtomicBoolean();
-    private final Instant since = Instant.now();
+    private final Time time;
+    private final Instant since;
     private volatile Member member;
     private volatile boolean primary;
     private volatile Checkpoints checkpoints = Checkpoints.NONE;
@@ -54,9 +55,11 @@ final class LocalMembership implements Membership {
     private volatile Duration progressLimit = MAX_PROGRESS_DEADLINE;
     private volatile long progressNanos;
 
-    LocalMembership(Member member, PrimaryListener listener) {
+    LocalMembership(Member member, PrimaryListener listener, Time time) {
         this.member = member;
         this.listener = listener;
+        this.time = time;
+        this.since = time.instant();
     }
 
     synchronized void grant() {
@@ -143,16 +146,16 @@ final class LocalMembership implements Membership {
 
     @Override
     public void progress() {
-        progressNanos = System.nanoTime();
+        progressNanos = time.nanoTime();
     }
 
     private void watchProgress() {
         try {
             while (primary) {
-                long left = progressLimit.toNanos() - (System.nanoTime() - progressNanos);
+                long left = progressLimit.toNanos() - (time.nanoTime() - progressNanos);
                 if (left > 0) {
-                    TimeUnit.NANOSECONDS.sleep(
-                            Math.min(left, REST.toNanos())); // The limit may change, or the membership end.
+                    // The limit may change, or the membership end.
+                    time.sleep(Duration.ofNanos(Math.min(left, REST.toNanos())));
                 } else {
                     restartWork();
                 }
@@ -177,7 +180,7 @@ final class LocalMembership implements Membership {
         for (Thread thread : stopping) {
             thread.join();
         }
-        Thread.sleep(REST.toMillis());
+        time.sleep(REST);
         synchronized (this) {
             if (primary) {
                 stalled = false;

@@ -1,6 +1,7 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashSet;
@@ -29,6 +30,7 @@ final class PrimaryRuns implements CurrentEpoch {
     static final Duration LEASE_CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final Predicate<Epoch> isHeld;
+    private final Time time;
     /** Not static, because another application context in this process has epochs of its own. */
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Epoch> current = new ThreadLocal<>();
@@ -39,8 +41,9 @@ final class PrimaryRuns implements CurrentEpoch {
     private Optional<Thread> closing = Optional.empty();
 
     /** @param isHeld whether this instance holds the lease in that epoch now */
-    PrimaryRuns(Predicate<Epoch> isHeld) {
+    PrimaryRuns(Predicate<Epoch> isHeld, Time time) {
         this.isHeld = isHeld;
+        this.time = time;
     }
 
     private static final class Run {
@@ -211,8 +214,8 @@ final class PrimaryRuns implements CurrentEpoch {
      */
     synchronized List<String> stop(Duration timeout) {
         admitted = Optional.empty();
-        long start = System.nanoTime();
-        awaitEndWhile(() -> System.nanoTime() - start < timeout.toNanos()
+        long start = time.nanoTime();
+        awaitEndWhile(() -> time.nanoTime() - start < timeout.toNanos()
                 && running.stream().allMatch(run -> isHeld.test(run.epoch)));
         List<Run> late = runsToAwait();
         for (Run run : late) {
@@ -282,7 +285,7 @@ final class PrimaryRuns implements CurrentEpoch {
         boolean interrupted = false;
         while (!runsToAwait().isEmpty() && condition.getAsBoolean()) {
             try {
-                wait(LEASE_CHECK_INTERVAL.toMillis());
+                time.waitOn(this, LEASE_CHECK_INTERVAL);
             } catch (InterruptedException e) {
                 interrupted = true;
             }

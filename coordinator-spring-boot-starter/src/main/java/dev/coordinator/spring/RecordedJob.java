@@ -4,9 +4,9 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.time.Time;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -29,10 +29,10 @@ final class RecordedJob extends ScheduledMethodRunnable {
     /** A scheduler with virtual threads calls this task again during a run. */
     private final Lock turn = new ReentrantLock();
 
-    RecordedJob(ScheduledJob method, JobDefinition definition) {
+    RecordedJob(ScheduledJob method, JobDefinition definition, Time time) {
         super(method.getTarget(), method.getMethod(), method.getQualifier(), () -> ObservationRegistry.NOOP);
         this.method = method;
-        this.runner = new JobRunner(definition, InstantSource.system(), LOG::warn);
+        this.runner = new JobRunner(definition, LOG::warn, time);
     }
 
     /** Unlike Spring's triggers, it ignores earlier calls, so a clock that is set back doesn't delay it. */

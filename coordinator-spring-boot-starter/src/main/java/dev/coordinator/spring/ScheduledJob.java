@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.time.Time;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -30,6 +31,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private final ScheduledTaskRegistrar registrar;
     private final Supplier<ApplicationMembership> pool;
     private final boolean catchesUp;
+    private final Time time;
     private final Runnable onPrimary = this::scheduleCatchUp;
     /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
     private final ReadWriteLock turns = new ReentrantReadWriteLock();
@@ -42,11 +44,13 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             @Nullable String qualifier,
             ScheduledTaskRegistrar registrar,
             Supplier<ApplicationMembership> pool,
-            boolean catchesUp) {
+            boolean catchesUp,
+            Time time) {
         super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
         this.registrar = registrar;
         this.pool = pool;
         this.catchesUp = catchesUp;
+        this.time = time;
     }
 
     @Override
@@ -95,7 +99,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                     }
                 };
         try {
-            Future<?> unused = Objects.requireNonNull(registrar.getScheduler()).schedule(task, Instant.now());
+            Future<?> unused = Objects.requireNonNull(registrar.getScheduler()).schedule(task, time.instant());
         } catch (RejectedExecutionException e) {
             LOG.warn("the skipped run of " + this + " is lost, because its scheduler has rejected it: " + e);
         }

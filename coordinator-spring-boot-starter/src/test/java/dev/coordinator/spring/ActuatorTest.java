@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,9 +30,10 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The actuator of Spring Boot 3.5. That of Spring Boot 4 is tested with the example application. */
-@Timeout(60)
+@Timeout(180)
 final class ActuatorTest {
 
+    private final ManualTime time = new ManualTime();
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     CoordinatorAutoConfiguration.class,
@@ -37,6 +41,7 @@ final class ActuatorTest {
                     MetricsAutoConfiguration.class,
                     CompositeMeterRegistryAutoConfiguration.class,
                     SimpleMetricsExportAutoConfiguration.class))
+            .withBean(Time.class, () -> time)
             .withPropertyValues("spring.application.name=billing", "coordinator.instance-id=billing-1");
 
     @Test
@@ -69,7 +74,9 @@ final class ActuatorTest {
             application
                     .withBean(
                             Coordinator.class,
-                            () -> Coordinator.to(Endpoint.parseAll("127.0.0.1:" + closed.getLocalPort()))
+                            () -> ClientTime.set(
+                                            Coordinator.to(Endpoint.parseAll("127.0.0.1:" + closed.getLocalPort())),
+                                            time)
                                     .closeTimeout(Duration.ofMillis(1))
                                     .connect())
                     .run(context -> {
@@ -81,6 +88,7 @@ final class ActuatorTest {
                                         .gauge()
                                         .value())
                                 .isEqualTo(1);
+                        ManualApplications.close(context, time);
                     });
         }
     }
@@ -90,6 +98,7 @@ final class ActuatorTest {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         CoordinatorAutoConfiguration.class, CoordinatorActuatorAutoConfiguration.class))
+                .withBean(Time.class, () -> time)
                 .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
                 .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "io.micrometer"))
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Membership.class));

@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +14,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,12 +34,13 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** Beans of the primary start slowly, fail, or close the application. The test plays the client, on other threads. */
-@Timeout(60)
+@Timeout(180)
 final class ApplicationMembershipTest {
 
     private static final Epoch EPOCH = new Epoch(7);
 
     private final List<String> done = new CopyOnWriteArrayList<>();
+    private final ManualTime time = new ManualTime();
     private final CountDownLatch mayReturn = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final GenericApplicationContext context = new GenericApplicationContext();
@@ -47,7 +50,8 @@ final class ApplicationMembershipTest {
                     call -> answer(call.getMethod().getName())),
             Duration.ofHours(1),
             context.getDefaultListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
-            context);
+            context,
+            time);
 
     private volatile MemberRole role = MemberRole.PRIMARY;
 
@@ -94,7 +98,7 @@ final class ApplicationMembershipTest {
         assertThat(start).as("the client learns when everything has started").isNotDone();
 
         role = MemberRole.STANDBY;
-        await().until(start::isDone);
+        advanceUntil(time, start::isDone);
         CompletableFuture<Void> stop =
                 CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.LEASE_ENDED), threads);
         await().until(() -> done.contains("stop first"));
@@ -185,7 +189,7 @@ final class ApplicationMembershipTest {
         await().until(() -> done.contains("start slow"));
 
         role = MemberRole.DRAINING;
-        await().until(start::isDone);
+        advanceUntil(time, start::isDone);
         CompletableFuture<Void> stop =
                 CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.STEP_DOWN), threads);
         await().until(() -> done.contains("interrupted"));

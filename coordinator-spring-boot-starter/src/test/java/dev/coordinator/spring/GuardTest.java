@@ -1,10 +1,12 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -22,7 +24,6 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -51,8 +52,8 @@ import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBo
 final class GuardTest {
 
     private final List<String> done = new CopyOnWriteArrayList<>();
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+    private final ManualTime time = new ManualTime();
+    private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
             .withAllowCircularReferences(true)
             .withBean(Done.class, () -> new Done(done));
@@ -60,13 +61,13 @@ final class GuardTest {
     @ParameterizedTest
     @CsvSource({"Payer, Planner", "Planner, Payer", "CachingPayer, Planner", "Planner, CachingPayer"})
     void beansOfACircleAreGuarded(String first, String second) throws ClassNotFoundException {
-        application
+        ManualApplications.withScheduler(application, time)
                 .withUserConfiguration(nested(first), nested(second), Features.class)
                 .run(context -> {
-                    await().until(() -> done.containsAll(List.of("paid", "billed")));
+                    advanceUntil(time, () -> done.containsAll(List.of("paid", "billed")));
                     lose(context);
                     done.clear();
-                    await().until(() -> done.size() > 10);
+                    advanceUntil(time, () -> done.size() > 10);
                     assertThat(done).containsOnly("planned");
                 });
     }
@@ -120,6 +121,7 @@ final class GuardTest {
     @Test
     void standbyRespondsWith503() throws IOException {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Orders.class)
+                .initializers(starting -> starting.getBeanFactory().registerSingleton("time", time))
                 .run(
                         "--spring.application.name=billing",
                         "--coordinator.enabled=false",

@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,24 +9,26 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Lazy;
 
 /** Attributes of {@link PrimaryOnly}: a pool of its own, and a maximum duration. */
-@Timeout(60)
+@Timeout(180)
 final class JobSettingsTest {
 
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+    private final ManualTime time = new ManualTime();
+    private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
             .withUserConfiguration(Reports.class);
     private final ApplicationContextRunner local = application.withPropertyValues("coordinator.enabled=false");
@@ -66,27 +69,33 @@ final class JobSettingsTest {
 
     @Test
     void leaseIsHeldUntilAnOverdueRunHasEndedAndTheApplicationsOwnReasonOutlastsIt() {
-        application.withBean(Coordinator.class, Coordinator::standalone).run(context -> {
-            Membership membership = context.getBean(Membership.class);
-            Reports reports = context.getBean(Reports.class);
-            await().ignoreExceptions().until(reports::isAdmitted);
-            Thread work = new Thread(reports::hang);
-            work.start();
-            try {
-                await().until(() -> reports.done().contains("interrupted"));
-                membership.electable();
-                await().during(Duration.ofMillis(300))
-                        .until(() -> membership.fencingToken().orElse(0) == 1);
-                assertThatThrownBy(reports::isAdmitted).isInstanceOf(NotPrimaryException.class);
-                membership.unelectable("no database");
-            } finally {
-                reports.end();
-                work.join();
-            }
-            await().during(Duration.ofSeconds(2)).until(() -> !membership.isPrimary());
-            membership.electable();
-            await().until(() -> membership.fencingToken().orElse(0) == 2);
-        });
+        application
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .run(context -> {
+                    Membership membership = context.getBean(Membership.class);
+                    Reports reports = context.getBean(Reports.class);
+                    await().ignoreExceptions().until(reports::isAdmitted);
+                    Thread work = new Thread(reports::hang);
+                    work.start();
+                    try {
+                        time.awaitTimer(Duration.ofMillis(50));
+                        time.advance(Duration.ofMillis(50));
+                        await().until(() -> reports.done().contains("interrupted"));
+                        membership.electable();
+                        await().untilAsserted(() ->
+                                assertThatThrownBy(reports::isAdmitted).isInstanceOf(NotPrimaryException.class));
+                        assertForThreeSeconds(() -> membership.fencingToken().orElse(0) == 1);
+                        membership.unelectable("no database");
+                    } finally {
+                        reports.end();
+                        work.join();
+                    }
+                    advanceUntil(time, () -> !membership.isPrimary());
+                    assertForThreeSeconds(() -> !membership.isPrimary());
+                    membership.electable();
+                    advanceUntil(time, () -> membership.fencingToken().orElse(0) == 2);
+                    ManualApplications.close(context, time);
+                });
     }
 
     @Test
@@ -95,8 +104,18 @@ final class JobSettingsTest {
             Reports reports = context.getBean(Reports.class);
             reports.end();
             reports.hang();
-            await().pollInSameThread().during(Duration.ofMillis(700)).until(() -> !Thread.interrupted());
+            assertThat(time.timers()).isEmpty();
+            time.advance(Duration.ofSeconds(1));
+            assertThat(Thread.interrupted()).isFalse();
         });
+    }
+
+    private void assertForThreeSeconds(BooleanSupplier condition) {
+        for (int step = 0; step < 30; step++) {
+            time.advance(Duration.ofMillis(100));
+            time.awaitSchedulers();
+            assertThat(condition.getAsBoolean()).as("after %d steps", step).isTrue();
+        }
     }
 
     @Lazy

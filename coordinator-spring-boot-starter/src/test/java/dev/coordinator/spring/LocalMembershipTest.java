@@ -2,10 +2,12 @@ package dev.coordinator.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -13,16 +15,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The membership of an application with {@code coordinator.enabled=false}. */
-@Timeout(60)
+@Timeout(180)
 final class LocalMembershipTest {
 
+    private static final Duration REST = Duration.ofSeconds(1);
+
     private final BlockingQueue<String> beanCalls = new LinkedBlockingQueue<>();
-    private final ApplicationContextRunner local = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+    private final ManualTime time = new ManualTime();
+    private final ApplicationContextRunner local = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
             .withBean(PrimaryLifecycle.class, () -> new PrimaryLifecycle() {
                 @Override
@@ -48,10 +51,20 @@ final class LocalMembershipTest {
             });
             assertThat(offsets.take()).isEqualTo("none");
 
+            await().until(() ->
+                    membership.checkpoints(new Epoch(1)).get("offset").isPresent());
             membership.progressDeadline(Duration.ofMillis(50));
+            assertThat(time.advanceToNextTimer()).as("the deadline").hasMillis(50);
+            time.awaitTimer(REST);
+            assertThat(offsets).isEmpty();
+            time.advance(REST);
 
             assertThat(offsets.take()).isEqualTo("1");
             assertThat(beanCalls.take() + beanCalls.take() + beanCalls.take()).isEqualTo("startstopstart");
+
+            time.awaitTimer(Duration.ofMillis(50));
+            context.getSourceApplicationContext().close();
+            time.advance(REST); // Ends the thread that watches the progress.
         });
     }
 

@@ -1,5 +1,7 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,9 +10,10 @@ import dev.coordinator.application.Job;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import jakarta.annotation.PostConstruct;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,7 +62,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** What runs on the primary, and how it stops. The test gives and takes the lease by the calls that the client makes. */
-@Timeout(60)
+@Timeout(180)
 final class PrimaryOnlyTest {
 
     private static final Epoch FIRST = new Epoch(1);
@@ -72,8 +75,8 @@ final class PrimaryOnlyTest {
         threads.shutdownNow();
     }
 
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+    private final ManualTime time = new ManualTime();
+    private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false");
 
     @Test
@@ -155,11 +158,13 @@ final class PrimaryOnlyTest {
 
     @Test
     void scheduledMethodReceivesItsEpoch() {
-        run(ScheduledJobWithEpoch.class, context -> {
-            JobWithEpoch job = context.getBean(JobWithEpoch.class);
-            await().until(() -> job.epochs().contains(FIRST));
-            assertThat(job.epochs()).containsOnly(FIRST);
-        });
+        ManualApplications.withScheduler(application, time)
+                .withUserConfiguration(ScheduledJobWithEpoch.class)
+                .run(context -> {
+                    JobWithEpoch job = context.getBean(JobWithEpoch.class);
+                    advanceUntil(time, () -> job.epochs().contains(FIRST));
+                    assertThat(job.epochs()).containsOnly(FIRST);
+                });
     }
 
     /** Then Spring rejects the parameter, and says so. */
@@ -206,18 +211,20 @@ final class PrimaryOnlyTest {
 
     @Test
     void scheduledAndAsyncMethodsAreIncluded() {
-        run(Background.class, context -> {
-            Background background = context.getBean(Background.class);
-            await().until(() -> background.done().contains("scheduled 1"));
-            assertThat(background.compute().join()).isEqualTo(1);
+        ManualApplications.withScheduler(application, time)
+                .withUserConfiguration(Background.class)
+                .run(context -> {
+                    Background background = context.getBean(Background.class);
+                    advanceUntil(time, () -> background.done().contains("scheduled 1"));
+                    assertThat(background.compute().join()).isEqualTo(1);
 
-            lose(context);
-            background.done().clear();
-            int before = background.ticks().size();
-            await().until(() -> background.ticks().size() > before + 5);
-            assertThat(background.done()).isEmpty();
-            assertThatThrownBy(background.compute()::join).hasCauseInstanceOf(NotPrimaryException.class);
-        });
+                    lose(context);
+                    background.done().clear();
+                    int before = background.ticks().size();
+                    advanceUntil(time, () -> background.ticks().size() > before + 5);
+                    assertThat(background.done()).isEmpty();
+                    assertThatThrownBy(background.compute()::join).hasCauseInstanceOf(NotPrimaryException.class);
+                });
     }
 
     @Test
@@ -228,7 +235,7 @@ final class PrimaryOnlyTest {
             await().until(pending::hasBegun);
 
             CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> lose(context), threads);
-            await().during(Duration.ofMillis(300)).until(() -> !stop.isDone());
+            assertKeepsWaiting(stop);
             pending.complete("answer");
 
             await().until(stop::isDone);
@@ -247,7 +254,7 @@ final class PrimaryOnlyTest {
                     await().until(pending::hasBegun);
 
                     CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> lose(context), threads);
-                    await().during(Duration.ofMillis(300)).until(() -> !stop.isDone());
+                    assertKeepsWaiting(stop);
                     pending.complete("answer");
 
                     await().until(stop::isDone);
@@ -285,6 +292,7 @@ final class PrimaryOnlyTest {
 
     /** Java ends the process only when another thread has closed the application. */
     @Test
+    @FullTier("starts another JVM")
     void methodCanEndTheProcess() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -296,7 +304,8 @@ final class PrimaryOnlyTest {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            assertThat(process.waitFor(50, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             assertThat(process.exitValue()).isEqualTo(7);
         } finally {
             process.destroyForcibly().waitFor();
@@ -417,6 +426,14 @@ final class PrimaryOnlyTest {
             assertThat(context).hasNotFailed();
             test.accept(context);
         });
+    }
+
+    private void assertKeepsWaiting(CompletableFuture<Void> stop) {
+        for (int check = 0; check < 3; check++) {
+            time.advanceToNextTimer();
+        }
+        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        assertThat(stop).isNotDone();
     }
 
     private static void lose(ApplicationContext context) {

@@ -1,11 +1,14 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -18,11 +21,12 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.aop.framework.ProxyFactory;
 
 /** What happens to running methods when the lease expires. */
-@Timeout(60)
+@Timeout(180)
 final class PrimaryRunsTest {
 
+    private final ManualTime time = new ManualTime();
     private final AtomicBoolean held = new AtomicBoolean(true);
-    private final PrimaryRuns runs = new PrimaryRuns(epoch -> held.get());
+    private final PrimaryRuns runs = new PrimaryRuns(epoch -> held.get(), time);
     private final CountDownLatch never = new CountDownLatch(1);
     private final AtomicBoolean working = new AtomicBoolean();
     private final Runnable job = intercepted(() -> {
@@ -54,11 +58,30 @@ final class PrimaryRunsTest {
                     runs.awaitEnd();
                 },
                 threads);
+        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
         held.set(false);
+        time.advance(PrimaryRuns.LEASE_CHECK_INTERVAL);
 
         await().until(stop::isDone);
         await().until(work::isDone);
         assertThat(working).isFalse();
+    }
+
+    @Test
+    void methodIsInterruptedWhenTheStopTimeoutHasEnded() {
+        runs.admit(new Epoch(7), epoch -> true);
+        CompletableFuture<Void> work = CompletableFuture.runAsync(job, threads);
+        await().untilTrue(working);
+        CompletableFuture<List<String>> stop = CompletableFuture.supplyAsync(
+                () -> runs.stop(PrimaryRuns.LEASE_CHECK_INTERVAL.multipliedBy(2)), threads);
+
+        time.advanceToNextTimer();
+        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        assertThat(working).isTrue();
+        time.advance(PrimaryRuns.LEASE_CHECK_INTERVAL);
+
+        assertThat(stop).succeedsWithin(PATIENCE).isEqualTo(List.of("Runnable.run()"));
+        await().until(work::isDone);
     }
 
     /** The notification about the end of a lease may be late. */

@@ -1,18 +1,21 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
@@ -22,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.Async;
@@ -34,36 +36,35 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 @Timeout(120)
 final class RecordedJobTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+    private final ManualTime time = new ManualTime();
+    private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
-            .withBean(Coordinator.class, Coordinator::standalone);
-    private final ApplicationContextRunner scheduling = application.withUserConfiguration(Scheduling.class);
+            .withBean(Coordinator.class, () -> ClientTime.standalone(time));
+    private final ApplicationContextRunner scheduling =
+            ManualApplications.withScheduler(application, time).withUserConfiguration(Scheduling.class);
 
     @Test
     void missedRunIsMadeUpAndItsEndIsRecordedBeforeTheLeaseIsReleased() {
         scheduling
                 .withUserConfiguration(Report.class)
-                .withPropertyValues("coordinator.stop-timeout=60s")
+                .withPropertyValues("coordinator.stop-timeout=1h")
                 .run(context -> {
                     Report report = context.getBean(Report.class);
                     Instant due = makeDue(context);
-                    await().atMost(PATIENCE).until(() -> report.starts().contains(due + " in 1"));
+                    advanceUntil(time, () -> report.starts().contains(due + " in 1"));
                     assertThat(record(context)).contains("\"running\"");
 
                     Membership membership = context.getBean(Membership.class);
                     membership.release();
-                    await().atMost(PATIENCE).until(() -> membership.status().role() == MemberRole.DRAINING);
+                    advanceUntil(time, () -> membership.status().role() == MemberRole.DRAINING);
                     report.end();
 
-                    await().atMost(PATIENCE)
-                            .until(() -> membership.fencingToken().orElse(0) == 2);
+                    advanceUntil(time, () -> membership.fencingToken().orElse(0) == 2);
                     assertThat(record(context)).contains("\"ok\"");
                     assertThat(next(context).atZone(ZoneId.of("Asia/Tokyo")).toLocalTime())
                             .isEqualTo(LocalTime.of(3, 0));
                     assertThat(report.starts()).hasSize(1);
+                    ManualApplications.close(context, time);
                 });
     }
 
@@ -76,11 +77,13 @@ final class RecordedJobTest {
                 .run(context -> {
                     Report report = context.getBean(Report.class);
                     Instant due = makeDue(context);
-                    await().atMost(PATIENCE).until(() -> !report.starts().isEmpty());
+                    advanceUntil(time, () -> !report.starts().isEmpty());
                     if (release) {
                         context.getBean(Membership.class).release();
                     }
-                    await().atMost(PATIENCE).until(() -> report.starts().contains(due + " in 2"));
+                    advanceUntil(time, () -> report.starts().contains(due + " in 2"));
+                    report.end();
+                    ManualApplications.close(context, time);
                 });
     }
 
@@ -89,8 +92,7 @@ final class RecordedJobTest {
         scheduling
                 .withUserConfiguration(Cleanup.class)
                 .withPropertyValues("coordinator.enabled=false")
-                .run(context ->
-                        await().atMost(PATIENCE).until(() -> record(context).contains("\"failed\"")));
+                .run(context -> advanceUntil(time, () -> record(context).contains("\"failed\"")));
     }
 
     @Test
@@ -99,12 +101,11 @@ final class RecordedJobTest {
                 .withUserConfiguration(Cleanup.class)
                 .withPropertyValues("initial=PT24H")
                 .run(context -> {
-                    await().atMost(PATIENCE)
-                            .ignoreExceptions()
-                            .until(() -> !record(context).isEmpty());
-                    assertThat(next(context)).isAfter(Instant.now().plus(Duration.ofHours(23)));
+                    advanceUntil(time, () -> !record(context).isEmpty());
+                    assertThat(next(context)).isAfter(time.instant().plus(Duration.ofHours(23)));
                     makeDue(context);
-                    await().atMost(PATIENCE).until(() -> record(context).contains("\"failed\""));
+                    advanceUntil(time, () -> record(context).contains("\"failed\""));
+                    ManualApplications.close(context, time);
                 });
     }
 
@@ -148,11 +149,13 @@ final class RecordedJobTest {
     }
 
     /** Writes the record of a run that was due an hour ago. */
-    private static Instant makeDue(ApplicationContext context) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> !record(context).isEmpty());
-        long due = Instant.now().getEpochSecond() - 3_600;
-        context.getBean(Membership.class)
-                .writeCheckpoints(new Epoch(1), Map.of("job/report", "{\"next\":" + due + "}"));
+    private Instant makeDue(ApplicationContext context) {
+        advanceUntil(time, () -> !record(context).isEmpty());
+        long due = time.instant().getEpochSecond() - 3_600;
+        CompletableFuture<Void> write = context.getBean(Membership.class)
+                .writeCheckpointsAsync(new Epoch(1), Map.of("job/report", "{\"next\":" + due + "}"));
+        advanceUntil(time, write::isDone);
+        write.join();
         return Instant.ofEpochSecond(due);
     }
 

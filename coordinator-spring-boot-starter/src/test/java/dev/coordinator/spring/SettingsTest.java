@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,17 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Settings reach the client, and wrong ones are explained at the start. */
-@Timeout(60)
+@Timeout(180)
 final class SettingsTest {
 
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
-            .withPropertyValues("spring.application.name=billing", "coordinator.endpoints=127.0.0.1:7400");
+    private final ApplicationContextRunner application = ManualApplications.application(new ManualTime())
+            .withPropertyValues(
+                    "spring.application.name=billing", "coordinator.endpoints=127.0.0.1:" + FreePorts.draw());
     private final ApplicationContextRunner local = application.withPropertyValues("coordinator.enabled=false");
 
     @Test

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.stereotype.Component;
 
 /** The code in docs/guide/spring.md is that of this test and of the example application. */
@@ -60,8 +59,7 @@ final class SpringGuideTest {
 
     @Test
     void consumerRunsOnThePrimary() {
-        new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
+        ManualApplications.application(new ManualTime())
                 .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
                 .withBean(InvoiceConsumer.class, InvoiceConsumer::new)
                 .run(context -> assertThat(context).hasNotFailed());
