@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 
 /** Applications with the starter whose time a test controls. */
@@ -36,7 +36,8 @@ final class ManualApplications {
             ConcurrentTaskScheduler scheduler = new ConcurrentTaskScheduler(thread);
             scheduler.setClock(time.withZone(ZoneOffset.UTC));
             GenericApplicationContext beans = (GenericApplicationContext) context;
-            beans.registerBean("taskScheduler", TaskScheduler.class, () -> scheduler);
+            // As a bean, the scheduler would be wrapped by one that reads the machine's clock.
+            beans.registerBean(SchedulingConfigurer.class, () -> tasks -> tasks.setTaskScheduler(scheduler));
             beans.registerBean("schedulerThread", DisposableBean.class, () -> thread::shutdownNow);
         });
     }
