@@ -240,9 +240,21 @@ final class TestGroup implements AutoCloseable {
 
     /** The only running node that leads according to its state machine, once all running nodes follow it. */
     NodeId awaitLeader() {
-        NodeId leader = await().until(this::agreedLeader, Optional::isPresent).orElseThrow();
+        return await().until(this::steadyLeader, Optional::isPresent).orElseThrow();
+    }
+
+    private Optional<NodeId> steadyLeader() {
+        Optional<NodeId> agreed = agreedLeader();
+        if (agreed.isEmpty()) {
+            return agreed;
+        }
         running.keySet().forEach(node -> tolerateSilence(node, TOLERATED_PAUSE));
-        return leader;
+        // After a pause it may just be stepping down. isLeader() takes JRaft's lock, so it waits for that decision.
+        if (jraftNode(agreed.get()).filter(NodeImpl::isLeader).isPresent()) {
+            return agreed;
+        }
+        running.keySet().forEach(this::expectElection);
+        return Optional.empty();
     }
 
     private Optional<NodeId> agreedLeader() {
