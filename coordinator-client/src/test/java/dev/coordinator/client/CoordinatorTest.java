@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Role;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,7 +70,7 @@ final class CoordinatorTest {
 
             assertThat(FakeNode.taken(notified)).isEqualTo("standby CLOSED");
             assertThat(billing.isPrimary()).isFalse();
-            assertThat(node.nextLeave().getIncarnation()).isEqualTo(billing.incarnation());
+            assertThat(node.leaves).extracting(LeaveRequest::getIncarnation).containsExactly(billing.incarnation());
         }
     }
 
