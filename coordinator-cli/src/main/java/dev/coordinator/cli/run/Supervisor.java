@@ -439,7 +439,11 @@ final class Supervisor implements PrimaryListener {
          * the lease, and no process may be alive then.
          */
         private void kill(WatchedProcess process) {
-            process.kill();
+            try {
+                process.kill();
+            } catch (RuntimeException noClock) {
+                process.killWithoutWatchdog(); // A command to the watchdog needs a reading of the clock.
+            }
             pause(POLL_INTERVAL);
             while (process.isAlive()) {
                 process.killWithoutWatchdog();
