@@ -6,20 +6,35 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
-import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.LeaveResponse;
+import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.SessionResponse;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,8 +46,12 @@ class JoinTest {
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
 
-    private final FakeNode node = new FakeNode();
-    private final CliRunner cli = new CliRunner().at(node).withTime(Time.system());
+    private final ManualTime time = new ManualTime();
+    private final List<SessionRequest> requests = new CopyOnWriteArrayList<>();
+    private final List<StreamObserver<SessionResponse>> sessions = new CopyOnWriteArrayList<>();
+    private Function<CheckInRequest, SessionResponse.Builder> response = request -> SessionResponse.newBuilder();
+    private final FakeNode node = new FakeNode().talks(LeaseServiceGrpc.getSessionMethod(), this::session);
+    private final CliRunner cli = new CliRunner().at(node).withTime(new QuickPolls(time));
 
     @AfterEach
     void stop() {
@@ -41,8 +60,7 @@ class JoinTest {
 
     @Test
     void aPrimaryLeavesOnCtrlC() throws Exception {
-        // With a short interval, the client would send its request to leave again after 250 ms.
-        answer(held(17), 30_000);
+        answer(held(17));
 
         CompletableFuture<Result> run = joins("--priority=5", "--address=10.0.0.1:80", "--label=zone=a");
         awaitOutput("PRIMARY");
@@ -51,8 +69,8 @@ class JoinTest {
         assertThat(result.status()).isZero();
         assertThat(result.err()).isEmpty();
         assertThat(events(result)).containsExactly("joining", "PRIMARY epoch=17", "STANDBY reason=CLOSED", "left");
-        assertThat(node.requests(LeaveRequest.class)).hasSize(1);
-        assertThat(node.requests(CheckInRequest.class).get(0)).satisfies(request -> {
+        assertThat(requests).filteredOn(SessionRequest::hasLeave).hasSize(1);
+        assertThat(requests.get(0).getCheckIn()).satisfies(request -> {
             assertThat(request.getPriority()).isEqualTo(5);
             assertThat(request.getAddress()).isEqualTo("10.0.0.1:80");
             assertThat(request.getLabelsMap()).containsEntry("zone", "a");
@@ -106,9 +124,7 @@ class JoinTest {
 
     @Test
     void anInstanceThatCanNeverBeAcceptedEndsWithTwo() throws Exception {
-        node.refuses(
-                LeaseServiceGrpc.getCheckInMethod(),
-                FakeNode.refusal(Code.INVALID_ARGUMENT, "address: too long", FakeNode.reason("INVALID_FIELD")));
+        refuse(FakeNode.refusal(Code.INVALID_ARGUMENT, "address: too long", FakeNode.reason("INVALID_FIELD")));
 
         Result result = joins().get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
@@ -121,12 +137,10 @@ class JoinTest {
         answer(held(17));
         CompletableFuture<Result> run = joins();
         awaitOutput("PRIMARY");
-        node.refuses(
-                LeaseServiceGrpc.getCheckInMethod(),
-                FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER")));
+        refuse(FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER")));
         awaitOutput("NO_LEADER");
         answer(held(17));
-        awaitOutput("\"answered\"");
+        advanceUntil(() -> cli.out().contains("\"answered\""));
 
         assertThat(events(ctrlC(run)).subList(1, 4))
                 .satisfiesExactly(
@@ -145,7 +159,7 @@ class JoinTest {
         awaitOutput("ANOTHER_HOLDS");
         Result result = ctrlC(run);
 
-        golden.check(0, new Result(result.command(), result.status(), withoutDelays(result.out()), result.err()));
+        golden.check(0, result);
     }
 
     @Test
@@ -164,7 +178,7 @@ class JoinTest {
         cli.with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
         CompletableFuture<Result> run = joins("--timeout=500ms");
-        await().until(() -> cli.err().contains("COORDCTL_ENDPOINTS"));
+        advanceUntil(() -> cli.err().contains("COORDCTL_ENDPOINTS"));
         Result result = ctrlC(run);
 
         assertThat(result.status()).isZero();
@@ -175,7 +189,7 @@ class JoinTest {
     @Test
     void anInvalidPoolNameIsAUsageError() {
         golden.check(2, cli.run("join", "/orders", "app-1"));
-        assertThat(node.requests(CheckInRequest.class)).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     private CompletableFuture<Result> joins(String... options) {
@@ -185,37 +199,24 @@ class JoinTest {
     }
 
     private void awaitOutput(String text) {
-        await().until(() -> withoutDelays(cli.out()).contains(text));
+        await().until(() -> cli.out().contains(text));
+    }
+
+    private void advanceUntil(Callable<Boolean> condition) {
+        await().until(() -> {
+            time.advance(Duration.ofMillis(50));
+            return condition.call();
+        });
     }
 
     private Result ctrlC(CompletableFuture<Result> run) throws Exception {
-        node.answers(LeaseServiceGrpc.getLeaveMethod(), question -> LeaveResponse.getDefaultInstance());
         cli.pressCtrlC();
         return run.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /**
-     * Removes the events that depend on timing. The client first tries a stream, which the node doesn't have, and a
-     * response may be late. Other events may come before the one that ends such a failure, and the run may end first.
-     */
-    private static String withoutDelays(String out) {
-        StringBuilder kept = new StringBuilder();
-        boolean isDelayed = false;
-        for (String line : out.lines().toList()) {
-            if (line.matches(".*unanswered.*(LeaseService/Session|no response in time).*")) {
-                isDelayed = true;
-            } else if (isDelayed && line.matches(".*\\banswered\\b.*")) {
-                isDelayed = false;
-            } else {
-                kept.append(line).append('\n');
-            }
-        }
-        return kept.toString();
-    }
-
     /** Name and fields of each event. */
     private static List<String> events(Result result) {
-        return withoutDelays(result.out())
+        return result.out()
                 .lines()
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(event -> event.get("event").getAsString()
@@ -229,15 +230,49 @@ class JoinTest {
     }
 
     private void answer(CheckInResponse.Builder answer) {
-        answer(answer, 50);
+        CheckInResponse template =
+                answer.setNextCheckInMs(30_000).setClusterId("test").build();
+        respond(request ->
+                SessionResponse.newBuilder().setCheckIn(template.toBuilder().setSeq(request.getSeq())));
     }
 
-    private void answer(CheckInResponse.Builder answer, int intervalMillis) {
-        CheckInResponse template =
-                answer.setNextCheckInMs(intervalMillis).setClusterId("test").build();
-        node.answers(
-                LeaseServiceGrpc.getCheckInMethod(),
-                question -> template.toBuilder().setSeq(question.getSeq()).build());
+    private void refuse(StatusRuntimeException refusal) {
+        respond(request -> SessionResponse.newBuilder().setError(StatusProto.fromThrowable(refusal)));
+    }
+
+    /** Also nudges the instance, so that it checks in although no time has passed. */
+    private synchronized void respond(Function<CheckInRequest, SessionResponse.Builder> next) {
+        response = next;
+        SessionResponse nudge = SessionResponse.newBuilder()
+                .setNudge(Nudge.newBuilder().setPool("orders").setInstanceId("app-1"))
+                .build();
+        sessions.forEach(session -> session.onNext(nudge));
+    }
+
+    private synchronized void handle(SessionRequest request, StreamObserver<SessionResponse> session) {
+        requests.add(request);
+        SessionResponse.Builder reply = request.hasLeave()
+                ? SessionResponse.newBuilder().setLeave(LeaveResponse.getDefaultInstance())
+                : response.apply(request.getCheckIn());
+        session.onNext(reply.setId(request.getId()).build());
+    }
+
+    private StreamObserver<SessionRequest> session(StreamObserver<SessionResponse> session) {
+        // Without a handler, a nudge on a cancelled stream would throw.
+        ((ServerCallStreamObserver<SessionResponse>) session).setOnCancelHandler(() -> sessions.remove(session));
+        sessions.add(session);
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(SessionRequest request) {
+                handle(request, session);
+            }
+
+            @Override
+            public void onError(Throwable gone) {}
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     private static CheckInResponse.Builder held(long epoch) {
@@ -256,5 +291,46 @@ class JoinTest {
                 ? answer.setReason(RoleReason.ROLE_REASON_ANOTHER_DESIGNATED)
                 : answer.setReason(RoleReason.ROLE_REASON_ANOTHER_HOLDS)
                         .setPrimary(Primary.newBuilder().setInstanceId(primary).setEpoch(epoch));
+    }
+
+    /** Time in which the command polls its membership without a pause, while the client's clock stands still. */
+    private record QuickPolls(ManualTime manual) implements Time {
+
+        private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+        @Override
+        public boolean await(Duration timeout, TimedWait wait) throws InterruptedException {
+            return timeout.equals(POLL_INTERVAL) ? wait.await(1, TimeUnit.MILLISECONDS) : manual.await(timeout, wait);
+        }
+
+        @Override
+        public long nanoTime() {
+            return manual.nanoTime();
+        }
+
+        @Override
+        public Instant instant() {
+            return manual.instant();
+        }
+
+        @Override
+        public void sleep(Duration duration) throws InterruptedException {
+            manual.sleep(duration);
+        }
+
+        @Override
+        public void waitOn(Object monitor, Duration timeout) throws InterruptedException {
+            manual.waitOn(monitor, timeout);
+        }
+
+        @Override
+        public Future<?> schedule(Duration delay, Runnable task) {
+            return manual.schedule(delay, task);
+        }
+
+        @Override
+        public ScheduledExecutorService newScheduler(ThreadFactory threads) {
+            return manual.newScheduler(threads);
+        }
     }
 }

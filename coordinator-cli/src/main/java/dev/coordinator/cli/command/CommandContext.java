@@ -12,6 +12,7 @@ import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
@@ -113,7 +114,7 @@ public final class CommandContext {
      * @throws UsageException when the endpoints or files are invalid
      */
     public CoordinatorBuilder membershipClientBuilder() {
-        CoordinatorBuilder builder = Coordinator.to(endpoints());
+        CoordinatorBuilder builder = ClientTime.set(Coordinator.to(endpoints()), time());
         try {
             resolved.tls().ifPresent(builder::tls);
             resolved.token().ifPresent(builder::token);
