@@ -98,7 +98,7 @@
     <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
     <test.forks>1</test.forks>
     <!-- Variables of the caller that must not reach a test, or a program that it starts. -->
-    <test.hidden>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CLASSPATH,http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY,GRPC_PROXY_EXP,LC_ALL,LC_COLLATE,LC_CTYPE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LANGUAGE,TERM,COLUMNS,NO_COLOR,CDPATH,BASH_ENV,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_RUNTIME_DIR,XDG_STATE_HOME,NOTIFY_SOCKET</test.hidden>
+    <test.hidden>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CLASSPATH,http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY,GRPC_PROXY_EXP,LC_ALL,LC_COLLATE,LC_CTYPE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LANGUAGE,TERM,COLUMNS,NO_COLOR,CDPATH,BASH_ENV,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_RUNTIME_DIR,XDG_STATE_HOME,NOTIFY_SOCKET,COORDCTL_CA,COORDCTL_CERT,COORDCTL_ENDPOINTS,COORDCTL_JAR,COORDCTL_JAVA_OPTS,COORDCTL_KEY,COORDCTL_PROFILE,COORDCTL_TOKEN,COORDCTL_TOKEN_FILE,COORDINATOR_COMPILER,COORDINATOR_ENDPOINTS,COORDINATOR_JAVA_OPTS,COORDINATOR_POOL,COORDINATOR_TOKEN_FILE,COORDINATOR_URLS</test.hidden>
     <test.home>${maven.multiModuleProjectDirectory}/target/home</test.home>
     <!-- Loads the extensions of coordinator-test-support. -->
     <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>

@@ -109,6 +109,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The default instance id needs it, and not every machine can resolve its own name. -->
+          <environmentVariables>
+            <HOSTNAME>test-host</HOSTNAME>
+          </environmentVariables>
           <!-- As in an application with Spring Boot 3.5. -->
           <classpathDependencyExcludes>
             <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>

@@ -1,12 +1,9 @@
 package dev.coordinator.cli;
 
+import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.ManualTime;
-import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -16,12 +13,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A pause advances the clocks, but not the timers. The time limit of a request is a timer, so a request times out only
  * when the test advances the {@link ManualTime}, however long other threads pause.
  */
-public final class PauseSkippingTime implements Time {
+public final class PauseSkippingTime extends ForwardingTime {
 
     private final ManualTime manual;
     private final AtomicLong skippedNanos = new AtomicLong();
 
     public PauseSkippingTime(ManualTime manual) {
+        super(manual);
         this.manual = manual;
     }
 
@@ -47,20 +45,5 @@ public final class PauseSkippingTime implements Time {
             sleep(timeout);
         }
         return isReady;
-    }
-
-    @Override
-    public void waitOn(Object monitor, Duration timeout) throws InterruptedException {
-        manual.waitOn(monitor, timeout);
-    }
-
-    @Override
-    public Future<?> schedule(Duration delay, Runnable task) {
-        return manual.schedule(delay, task);
-    }
-
-    @Override
-    public ScheduledExecutorService newScheduler(ThreadFactory threads) {
-        return manual.newScheduler(threads);
     }
 }

@@ -66,8 +66,7 @@ final class AgentListeners {
     private final LongPolls longPolls;
     private final AgentConnectionLimiter limiter = new AgentConnectionLimiter(MAX_CONNECTIONS);
     private final ListenerLimits listenerLimits = new ListenerLimits(new MemoryQuota(MAX_HELD_BYTES), LimitMeter.NONE);
-    private final ConnectionAcceptLimiter acceptLimiter =
-            new ConnectionAcceptLimiter("grpc", SHARED_CONNECTIONS, listenerLimits);
+    private final ConnectionAcceptLimiter acceptLimiter;
     private final List<Server> servers = new ArrayList<>();
     private Optional<UnixSocketFile> socketFile = Optional.empty();
     private Optional<ManagedChannel> inProcessChannel = Optional.empty();
@@ -76,6 +75,7 @@ final class AgentListeners {
 
     private AgentListeners(Time time, EventLoops loops, CallRouter callRouter, LongPolls longPolls) {
         this.time = time;
+        this.acceptLimiter = new ConnectionAcceptLimiter("grpc", SHARED_CONNECTIONS, listenerLimits, time);
         this.loops = loops;
         this.callRouter = callRouter;
         this.longPolls = longPolls;
@@ -173,7 +173,8 @@ final class AgentListeners {
                 pages,
                 longPolls,
                 TlsFrontend.NONE,
-                listenerLimits));
+                listenerLimits,
+                time));
     }
 
     OptionalInt grpcPort() {

@@ -43,10 +43,6 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
         this.handshakeFailures = listenerLimits.handshakeFailures();
     }
 
-    public ConnectionAcceptLimiter(String protocol, int max, ListenerLimits listenerLimits) {
-        this(protocol, max, listenerLimits, Time.system());
-    }
-
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel connection = (Channel) accepted;

@@ -106,18 +106,6 @@ public final class HttpGateway {
         return start(settings, loops, routes, tlsFrontend, Timeouts.DEFAULT, listenerLimits, time);
     }
 
-    public static HttpGateway start(
-            GatewaySettings settings,
-            EventLoops loops,
-            io.grpc.Channel calls,
-            List<LocalRoute> localRoutes,
-            LongPolls longPolls,
-            TlsFrontend tlsFrontend,
-            ListenerLimits listenerLimits)
-            throws IOException {
-        return start(settings, loops, calls, localRoutes, longPolls, tlsFrontend, listenerLimits, Time.system());
-    }
-
     private static Route.Handler handler(RpcRoute rpcRoute, io.grpc.Channel calls, LongPolls longPolls, Time time) {
         if (rpcRoute.isStream()) {
             return new WatchHandler(rpcRoute, calls, time);

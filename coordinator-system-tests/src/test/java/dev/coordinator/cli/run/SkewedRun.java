@@ -2,8 +2,10 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.Coordctl;
 import dev.coordinator.cli.ProcessEnvironment;
+import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.time.Time;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.Arrays;
 import picocli.CommandLine;
 
@@ -16,10 +18,18 @@ public final class SkewedRun {
         CommandLine coordctl = new Coordctl(ProcessEnvironment.current()).fullCommandLine();
         for (CommandLine command : coordctl.getSubcommands().values()) {
             if (command.<Object>getCommand() instanceof RunCommand run) {
-                run.setClock(
-                        InstantSource.offset(InstantSource.system(), Duration.ofMillis(Long.parseLong(arguments[0]))));
+                run.setScheduleTime(skewedBy(Duration.ofMillis(Long.parseLong(arguments[0]))));
             }
         }
         System.exit(coordctl.execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
+    }
+
+    private static Time skewedBy(Duration error) {
+        return new ForwardingTime(Time.system()) {
+            @Override
+            public Instant instant() {
+                return super.instant().plus(error);
+            }
+        };
     }
 }
