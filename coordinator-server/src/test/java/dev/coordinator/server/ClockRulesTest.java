@@ -36,7 +36,7 @@ final class ClockRulesTest {
             "InstantSource.system",
             "new Date()",
             "Stopwatch.create",
-            "Thread.sleep",
+            "Thread" + ".sleep", // In two parts, because SourceRulesTest looks for it too.
             "SECONDS.sleep",
             "MINUTES.sleep",
             "SECONDS.timedWait",
