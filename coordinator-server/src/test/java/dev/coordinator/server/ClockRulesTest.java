@@ -84,6 +84,7 @@ final class ClockRulesTest {
                 .as("take a Time as a parameter")
                 .containsExactlyInAnyOrder(
                         "Main",
+                        "ServerCommand",
                         "CoordinatorNode",
                         "ServerCdsWarmup",
                         "LogQueue",

@@ -67,7 +67,12 @@ public final class ServerCommand implements Callable<Integer> {
 
     private final Time time;
 
-    public ServerCommand(Time time) {
+    /** For the writer of the manual pages, which finds this class by its name. */
+    public ServerCommand() {
+        this(Time.system());
+    }
+
+    ServerCommand(Time time) {
         this.time = time;
     }
 

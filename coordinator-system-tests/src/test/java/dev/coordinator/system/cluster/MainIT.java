@@ -10,7 +10,6 @@ import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.FreePorts;
-import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,7 +39,7 @@ final class MainIT {
     private final List<Integer> ports = FreePorts.draw(3);
 
     static Stream<CommandLine> commands() {
-        return withSubcommands(new CommandLine(new ServerCommand(Time.system())));
+        return withSubcommands(new CommandLine(new ServerCommand()));
     }
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {

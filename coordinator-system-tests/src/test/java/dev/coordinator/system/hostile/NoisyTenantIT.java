@@ -62,7 +62,10 @@ final class NoisyTenantIT {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = ClusterSpec.nodes(3).with("queue: {max_commands: 4000}\n").start(folder);
+        cluster = ClusterSpec.nodes(3)
+                .withSteadyLeader()
+                .with("queue: {max_commands: 4000}\n")
+                .start(folder);
     }
 
     @AfterEach
