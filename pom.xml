@@ -97,6 +97,8 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.pages}</test.jit>
     <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
     <test.forks>1</test.forks>
+    <!-- The same for the modules with the most tests. Only tests of the full tier wait. -->
+    <busy.forks>2</busy.forks>
     <!-- Variables of the caller that must not reach a test, or a program that it starts. -->
     <test.hidden>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CLASSPATH,http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY,GRPC_PROXY_EXP,LC_ALL,LC_COLLATE,LC_CTYPE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LANGUAGE,TERM,COLUMNS,NO_COLOR,CDPATH,BASH_ENV,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_RUNTIME_DIR,XDG_STATE_HOME,NOTIFY_SOCKET,COORDCTL_CA,COORDCTL_CERT,COORDCTL_ENDPOINTS,COORDCTL_JAR,COORDCTL_JAVA_OPTS,COORDCTL_KEY,COORDCTL_PROFILE,COORDCTL_TOKEN,COORDCTL_TOKEN_FILE,COORDINATOR_COMPILER,COORDINATOR_ENDPOINTS,COORDINATOR_JAVA_OPTS,COORDINATOR_POOL,COORDINATOR_TOKEN_FILE,COORDINATOR_URLS</test.hidden>
     <test.home>${maven.multiModuleProjectDirectory}/target/home</test.home>
@@ -840,6 +842,7 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <integration.tags>any() | none()</integration.tags>
+        <busy.forks>3</busy.forks>
         <checks.skip>false</checks.skip>
         <packages.skip>false</packages.skip>
       </properties>

@@ -15,7 +15,7 @@
   <description>coordctl, the command line for operators and scripts.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <test.forks>${busy.forks}</test.forks>
   </properties>
 
   <dependencies>

@@ -15,7 +15,7 @@
   <description>Node of a Coordinator cluster.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <test.forks>${busy.forks}</test.forks>
   </properties>
 
   <dependencies>

@@ -2,6 +2,7 @@ package dev.coordinator.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code fuzz.seed}. Inputs that fail are written to {@code target/fuzz}.
  */
 @Tag("search")
+@FullTier("fuzzes for long")
 final class RandomMutationsTest {
 
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1_500);

@@ -30,6 +30,7 @@ import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
+import dev.coordinator.testing.FullTier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damaged and unknown bytes are rejected as a whole: no part is skipped or guessed. */
 @Tag("search")
+@FullTier("fuzzes for long")
 final class DamagedBytesTest {
 
     private final byte[] snapshot = written(new RandomValues(7).snapshot());
