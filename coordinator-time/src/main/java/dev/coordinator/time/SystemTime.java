@@ -1,9 +1,9 @@
 package dev.coordinator.time;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Future;

@@ -1,8 +1,9 @@
 package dev.coordinator.time;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reader of {@code /proc/uptime}, which shows Linux's CLOCK_BOOTTIME. Java has no call for that clock.
  *
@@ -39,22 +40,22 @@ final class UptimeFile {
         return parse(buffer, file.read(buffer));
     }
 
-        /** Parses the first number of {@code 1145.83 2189.58}. */
-        static long parse(byte[] text, int length) throws IOException {
-            long value = 0;
-            int point = -1;
-            for (int i = 0; i < length; i++) {
-                byte c = text[i];
-                if (c >= '0' && c <= '9') {
-                    value = value * 10 + (c - '0');
-                } else if (c == '.' && point < 0 && i > 0) {
-                    point = i;
-                } else if (c == ' ' && point >= 0 && i == point + 3) {
-                    return value;
-                } else {
-                    break;
-                }
+    /** Parses the first number of {@code 1145.83 2189.58}. */
+    static long parse(byte[] text, int length) throws IOException {
+        long value = 0;
+        int point = -1;
+        for (int i = 0; i < length; i++) {
+            byte c = text[i];
+            if (c >= '0' && c <= '9') {
+                value = value * 10 + (c - '0');
+            } else if (c == '.' && point < 0 && i > 0) {
+                point = i;
+            } else if (c == ' ' && point >= 0 && i == point + 3) {
+                return value;
+            } else {
+                break;
             }
-            throw new IOException("this is not the format of /proc/uptime");
         }
+        throw new IOException("this is not the format of /proc/uptime");
     }
+}
