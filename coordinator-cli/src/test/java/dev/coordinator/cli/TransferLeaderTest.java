@@ -1,6 +1,7 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
@@ -152,7 +153,10 @@ class TransferLeaderTest extends ThreeNodeTestCase {
         two.answers(ClusterServiceGrpc.getStatusMethod(), question -> {
             if (polls.incrementAndGet() == 2) {
                 operator.start();
-                cli.time().awaitTimer(Duration.ofSeconds(1)); // Ctrl-C waits for the output.
+                // Ctrl-C cancels this call, so its wait for the output may be over before this thread looks.
+                await("Ctrl-C")
+                        .until(() ->
+                                interruption.isDone() || cli.time().timers().contains(Duration.ofSeconds(1)));
             }
             return status("n2", NodeRole.NODE_ROLE_LEADER).build();
         });
