@@ -14,8 +14,10 @@ case ${1:-} in
   *) exec "$@" ;;
 esac
 
-# Half of the container's memory. Options of the user come later and override this one.
-export COORDINATOR_JAVA_OPTS="-XX:MaxRAMPercentage=50 ${COORDINATOR_JAVA_OPTS:-}"
+# Half of the container's memory. COORDINATOR_JAVA_OPTS comes later and overrides it, but Java's own variables come earlier.
+if [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" != *-XX:MaxRAMPercentage=* ]]; then
+  export COORDINATOR_JAVA_OPTS="-XX:MaxRAMPercentage=50 ${COORDINATOR_JAVA_OPTS:-}"
+fi
 
 if [[ ! -e $COORDINATOR_NODE_DATA_DIR/identity ]]; then
   # By default, process 1 ignores these signals. Bash runs a trap only while it waits for a background process.

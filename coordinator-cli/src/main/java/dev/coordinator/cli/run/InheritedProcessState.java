@@ -12,12 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * State that coordctl inherited from its caller and that Java changes: the locale, ignored signals, and arguments that
- * are not valid text. Programs get the original state. The launch script passes it in system properties.
+ * State that coordctl inherited from its caller and that Java or the launch script changes: the locale, options for Java,
+ * ignored signals, and arguments that are not valid text. Programs get the original state. The launch script passes it
+ * in system properties and variables.
  */
 final class InheritedProcessState {
 
     private static final String LOCALE = "LC_ALL";
+    private static final List<String> JAVA_VARIABLES =
+            List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+    private static final String ORIGINAL_PREFIX = "COORDCTL_CALLER_";
     private static final char REPLACEMENT = '\uFFFD';
     private static final int SIGNALS = 31;
     private static final int KILL = 9;
@@ -25,8 +29,18 @@ final class InheritedProcessState {
 
     private InheritedProcessState() {}
 
-    /** Restores the caller's locale, if the launch script has set another one for Java. */
-    static void restoreLocale(Map<String, String> environment) {
+    /** Restores the variables that the launch script has changed for Java. */
+    static void restoreEnvironment(Map<String, String> environment) {
+        for (String name : JAVA_VARIABLES) {
+            String original = environment.remove(ORIGINAL_PREFIX + name);
+            if (original != null) {
+                environment.put(name, original);
+            }
+        }
+        restoreLocale(environment);
+    }
+
+    private static void restoreLocale(Map<String, String> environment) {
         String locale = System.getProperty("coordctl.lc_all");
         if (locale == null) {
             return;

@@ -14,7 +14,7 @@ final class UnwatchedProcess {
         command.addAll(spec.command());
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(output).redirectError(output);
-        InheritedProcessState.restoreLocale(builder.environment());
+        InheritedProcessState.restoreEnvironment(builder.environment());
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         process.getOutputStream().close();

@@ -108,7 +108,7 @@ final class WatchedProcess {
                                 ? ProcessBuilder.Redirect.INHERIT
                                 : ProcessBuilder.Redirect.from(
                                         Path.of("/dev/null").toFile()));
-        InheritedProcessState.restoreLocale(builder.environment());
+        InheritedProcessState.restoreEnvironment(builder.environment());
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         try {

@@ -8,6 +8,7 @@ import dev.coordinator.testing.InstalledTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,12 +146,13 @@ final class LaunchScriptsTest {
     @Test
     void configuredMemoryReplacesTheDefaults() throws Exception {
         assertThat(arguments("")).contains("-Xms192m -Xmx512m");
-        assertThat(arguments("-Dx=y -Xms100m")).contains("-Xms192m -Xmx512m", "-Xms100m");
+        assertThat(arguments("-Dx=y -Xms100m")).contains("-Xmx512m", "-Xms100m");
         assertThat(arguments("-Xms512m")).contains("-Xmx512m");
         for (String above : List.of("-Xms513m", "-Xms1g -Dx=y", "-Xms2048M")) {
             assertThat(arguments(above)).contains(above).doesNotContain("-Xmx");
         }
-        for (String given : List.of("-Xmx32m", "-Dx=y -XX:MaxRAMPercentage=50", "-XX:MaxHeapSize=32m")) {
+        for (String given :
+                List.of("-Xmx32m", "-Dx=y -XX:MaxRAM=256m -XX:MaxRAMPercentage=50", "-XX:MaxHeapSize=32m")) {
             assertThat(arguments(given)).contains(given).doesNotContain("-Xms192m", "-Xmx512m");
         }
     }
@@ -161,6 +163,107 @@ final class LaunchScriptsTest {
         assertThat(arguments("-Xmx2g")).doesNotContain("SerialGC");
         assertThat(arguments("-XX:+UseZGC")).doesNotContain("SerialGC");
         assertThat(arguments("", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC")).doesNotContain("SerialGC");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void optionsInTheVariablesOfJavaCountForTheNode(String variable) throws Exception {
+        Path file = Files.writeString(folder.resolve("options"), "-Xmx2g\n-XX:+UseG1GC\n");
+
+        assertThat(arguments("", variable, "-Xmx2g")).doesNotContain("-Xmx");
+        assertThat(arguments("", variable, "-Dx=y\t'-Xms1g'")).doesNotContain("-Xms", "-Xmx");
+        assertThat(arguments("", variable, "-XX:VMOptionsFile=" + file.getFileName()))
+                .doesNotContain("-Xmx", "SerialGC");
+        assertThat(arguments("", variable, "-XX:NewRatio=2 -XX:+UsePerfData -XX:+DisableExplicitGC"))
+                .contains("-Xms192m -Xmx512m -XX:+UseSerialGC")
+                .doesNotContain("NewRatio", "UsePerfData");
+    }
+
+    @Test
+    void containersGetTheTuningOfHosts() throws Exception {
+        String tuning = "-Xms192m -XX:+UseSerialGC -XX:NewRatio=5";
+
+        assertThat(inContainer("-XX:MaxRAM=512m")).contains(tuning, "MaxRAMPercentage=50");
+        assertThat(inContainer("-XX:MaxRAM=1g")).contains(tuning).doesNotContain("-Xmx");
+        assertThat(inContainer("-XX:MaxRAM=4g")).contains("-Xms192m").doesNotContain("SerialGC");
+        assertThat(inContainer("-XX:MaxRAM=1g -XX:MaxRAMPercentage=75"))
+                .contains(tuning)
+                .doesNotContain("MaxRAMPercentage");
+    }
+
+    /** Arguments for Java of a node that the entry point of the image starts. */
+    private String inContainer(String toolOptions) throws Exception {
+        Path bin = Files.createDirectories(folder.resolve("image"));
+        Path server = Files.writeString(bin.resolve("coordinator-server"), "#!/bin/sh\necho $COORDINATOR_JAVA_OPTS\n");
+        assertThat(server.toFile().setExecutable(true)).isTrue();
+        Files.writeString(bin.resolve("identity"), "");
+        Map<String, String> environment = Map.of(
+                "PATH",
+                bin + ":" + System.getenv("PATH"),
+                "COORDINATOR_NODE_DATA_DIR",
+                bin.toString(),
+                "JAVA_TOOL_OPTIONS",
+                toolOptions);
+        return arguments(
+                run(environment, "bash", "../deploy/container/entrypoint.sh").output(),
+                "JAVA_TOOL_OPTIONS",
+                toolOptions);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void coordctlLeavesTheOptionsOfAnApplicationToIt(String variable) throws Exception {
+        String trust = "-Djavax.net.ssl.trustStore=\"/my certificates\" -Dhttps.proxyHost=proxy";
+        String all = "-XX:+UseG1GC -Xmx8g  " + trust + " '-XX:+UseZGC'";
+
+        assertThat(startOf("coordctl", Map.of(variable, all), "status"))
+                .contains(variable + "=-Xmx8g " + trust)
+                .anyMatch(line -> line.contains("-XX:+UseSerialGC"));
+        assertThat(startOf("coordctl", Map.of(variable, all), "run", "--", "true"))
+                .contains(variable + "=" + trust, "COORDCTL_CALLER_" + variable + "=" + all);
+        assertThat(startOf("coordctl", Map.of(variable, "-agentlib:jdwp=server=y @options"), "run", "--", "true"))
+                .noneMatch(line -> line.startsWith(variable));
+        assertThat(startOf("coordctl", Map.of(variable, "-XX:VMOptionsFile=options"), "status"))
+                .noneMatch(line -> line.contains("SerialGC"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void archivesAreCreatedWithoutTheVariablesOfJava(String script) throws Exception {
+        Map<String, String> environment = Map.of(
+                "COORDCTL_ARCHIVE", "make",
+                "COORDINATOR_ARCHIVE", "make",
+                "JAVA_TOOL_OPTIONS", "-XX:+UseZGC",
+                "JDK_JAVA_OPTIONS", "-javaagent:agent.jar");
+
+        assertThat(startOf(script, environment))
+                .anyMatch(line -> line.contains("-XX:+UseSerialGC"))
+                .noneMatch(line -> line.contains("UseZGC") || line.contains("agent.jar"));
+    }
+
+    /** Arguments, in one line, and variables of the last Java that a script starts. */
+    private List<String> startOf(String name, Map<String, String> environment, String... arguments) throws Exception {
+        Path bin = Files.createDirectories(folder.resolve("installed").resolve("bin"));
+        Path script = Files.copy(
+                Path.of("..", "deploy", "bin", name), bin.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        Path jars = Files.createDirectories(bin.resolveSibling("lib").resolve("server"));
+        Files.writeString(jars.resolve("coordinator-server-1.jar"), "");
+        Files.writeString(bin.resolve("coordctl.jar"), "");
+        Path java = Files.writeString(bin.resolve("java"), """
+                #!/bin/sh
+                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+                { echo "$@"; env; } >"$0.start"
+                """);
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("JAVA_HOME", folder.resolve("installed").toString());
+        List<String> command = new ArrayList<>(List.of("bash", script.toString()));
+        command.addAll(List.of(arguments));
+        Files.deleteIfExists(bin.resolve("java.start"));
+
+        run(all, command.toArray(String[]::new));
+
+        return Files.readAllLines(bin.resolve("java.start"));
     }
 
     @Test
@@ -195,12 +298,14 @@ final class LaunchScriptsTest {
         Files.writeString(java, """
             #!/bin/sh
             if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+            case "$*" in *PrintFlagsFinal*) exec "$REAL_JAVA" "$@"; esac
             if [ "$HANG_UP" ]; then kill -HUP $$; echo "hung up"; fi
             echo "$@"
             """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
         Map<String, String> all =
                 new HashMap<>(Map.of("JAVA_HOME", folder.resolve("java").toString(), "COORDINATOR_JAVA_OPTS", options));
+        all.put("REAL_JAVA", System.getProperty("java.home") + "/bin/java");
         for (int i = 0; i < environment.length; i += 2) {
             all.put(environment[i], environment[i + 1]);
         }
