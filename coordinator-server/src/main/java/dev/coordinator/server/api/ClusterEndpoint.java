@@ -184,6 +184,9 @@ final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
                             .map(known -> NodeFindings.moved(known, configured)))
                     .ifPresent(response::addFindings);
         }
+        nodes.self().certificates().stream()
+                .flatMap(certificate -> certificate.distrust().stream())
+                .forEach(why -> response.addFindings(NodeFindings.distrusted(response.getNodeId(), why)));
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
         return response.addAllFindings(NodeFindings.of(response, log.stalled()))
                 .addAllFindings(OutboundFindings.of(

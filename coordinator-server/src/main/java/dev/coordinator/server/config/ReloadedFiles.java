@@ -27,6 +27,7 @@ public final class ReloadedFiles<T> {
     private static final int FINGERPRINT_DIGITS = 12;
 
     private final FileParser<T> parser;
+    private final ReplacementCheck<T> replacementCheck;
     private final Time time;
     private Map<Path, FileContent> lastRead;
     private Map<Path, FileContent> loaded;
@@ -42,6 +43,17 @@ public final class ReloadedFiles<T> {
          * @throws ConfigurationException if they can't be used; says which, and why
          */
         T parse(FileReader files) throws ConfigurationException;
+    }
+
+    /** Decides whether a value may replace the one in use. */
+    @FunctionalInterface
+    public interface ReplacementCheck<T> {
+        /**
+         * Compares the two.
+         *
+         * @throws ConfigurationException if the value in use must stay; says why
+         */
+        void check(T inUse, T next) throws ConfigurationException;
     }
 
     /** What {@link #tick} has found. */
@@ -73,7 +85,18 @@ public final class ReloadedFiles<T> {
      * @throws ConfigurationException if they can't be used; says which, and why
      */
     public ReloadedFiles(FileParser<T> parser, Time time) throws ConfigurationException {
+        this(parser, (inUse, next) -> {}, time);
+    }
+
+    /**
+     * Reads the files. Later ones must also pass the check.
+     *
+     * @throws ConfigurationException if they can't be used; says which, and why
+     */
+    public ReloadedFiles(FileParser<T> parser, ReplacementCheck<T> replacementCheck, Time time)
+            throws ConfigurationException {
         this.parser = parser;
+        this.replacementCheck = replacementCheck;
         this.time = time;
         FileReader files = new FileReader();
         this.value = parser.parse(files);
@@ -131,6 +154,7 @@ public final class ReloadedFiles<T> {
         files.settled = settled;
         try {
             T next = parser.parse(files);
+            replacementCheck.check(value, next);
             lastRead = files.contents;
             if (!settled.keySet().containsAll(lastRead.keySet())
                     && !readAgain(lastRead).equals(lastRead)) {

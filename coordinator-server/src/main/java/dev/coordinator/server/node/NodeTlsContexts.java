@@ -18,16 +18,25 @@ record NodeTlsContexts(Optional<ListenerTls> api, Optional<ListenerTls> raft) {
 
     /** @throws ConfigurationException if a file can't be used, with the reason */
     static NodeTlsContexts open(NodeConfiguration configuration, Time time) throws ConfigurationException {
-        return new NodeTlsContexts(open(TlsFiles.of(configuration.api().tls()), time), openRaft(configuration, time));
+        return new NodeTlsContexts(
+                open(
+                        TlsFiles.of(configuration.api().tls()),
+                        configuration.self().api(),
+                        time),
+                openRaft(configuration, time));
     }
 
     /** For connections to other nodes. The files of the API may be missing. */
     static Optional<ListenerTls> openRaft(NodeConfiguration configuration, Time time) throws ConfigurationException {
-        return open(TlsFiles.of(configuration.raft().tls()), time);
+        return open(
+                TlsFiles.of(configuration.raft().tls()), configuration.self().raft(), time);
     }
 
-    private static Optional<ListenerTls> open(Optional<TlsFiles> sources, Time time) throws ConfigurationException {
-        return sources.isPresent() ? Optional.of(ListenerTls.open(sources.get(), time)) : Optional.empty();
+    private static Optional<ListenerTls> open(Optional<TlsFiles> sources, HostPort address, Time time)
+            throws ConfigurationException {
+        return sources.isPresent()
+                ? Optional.of(ListenerTls.open(sources.get(), Optional.of(address), time))
+                : Optional.empty();
     }
 
     /** The addresses of this node that its certificates don't name, each as a sentence. Clients can't connect there. */

@@ -36,24 +36,32 @@ public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 
     private final TlsFiles sources;
+    private final Optional<HostPort> address;
     private final Time time;
     private final Map<ContextKey, ReloadingSslContext> contexts = new LinkedHashMap<>();
     private final ReloadedFiles<LoadedContexts> files;
     private final Map<CertificateEnd, Instant> lastExpiryWarnings = new HashMap<>();
     private @Nullable SslProvider loggedProvider;
     private Instant ticketKeysChanged;
+    private boolean isDistrustLogged;
 
     /** Key of the contexts of one listener. */
     private record ContextKey(boolean server, List<String> protocols) {}
 
-    /** What was made from the files. */
-    private record LoadedContexts(TlsMaterial material, Map<ContextKey, SslContext> contexts) {}
+    /**
+     * What was made from the files.
+     *
+     * @param distrust why the other nodes reject the certificate; empty if they accept it, or for the API
+     */
+    private record LoadedContexts(
+            TlsMaterial material, Optional<String> distrust, Map<ContextKey, SslContext> contexts) {}
 
-    private ListenerTls(TlsFiles sources, Time time) throws ConfigurationException {
+    private ListenerTls(TlsFiles sources, Optional<HostPort> address, Time time) throws ConfigurationException {
         this.sources = sources;
+        this.address = address;
         this.time = time;
         this.ticketKeysChanged = time.instant();
-        this.files = new ReloadedFiles<>(this::load, time);
+        this.files = new ReloadedFiles<>(this::load, this::requireNoWorse, time);
     }
 
     private LoadedContexts load(FileReader reader) throws ConfigurationException {
@@ -65,7 +73,32 @@ public final class ListenerTls {
         for (ContextKey kind : contexts.keySet()) {
             fresh.put(kind, build(kind, material));
         }
-        return new LoadedContexts(material, fresh);
+        Optional<String> distrust = sources.role()
+                .flatMap(role -> material.findDistrust(time.instant()))
+                .map(why -> "is not issued by an authority in "
+                        + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
+        return new LoadedContexts(material, distrust, fresh);
+    }
+
+    /**
+     * Rejects files with which nodes or clients could no longer connect. A node can start with such files, for example
+     * if its clients use another name. So a flaw counts only if the files in use don't have it.
+     */
+    private void requireNoWorse(LoadedContexts inUse, LoadedContexts next) throws ConfigurationException {
+        if (next.distrust().isPresent() && inUse.distrust().isEmpty()) {
+            throw new ConfigurationException(
+                    sources.certificate(), next.distrust().get());
+        }
+        if (address.isPresent() && isValidFor(inUse, address.get()) && !isValidFor(next, address.get())) {
+            throw new ConfigurationException(
+                    sources.certificate(),
+                    "is for "
+                            + String.join(
+                                    ", ",
+                                    SubjectAlternativeNames.list(next.material().certificate()))
+                            + ", and no longer for " + address.get().host() + ", the " + sources.listener()
+                            + " address of this node in cluster.nodes. If that is intended, restart the node");
+        }
     }
 
     /**
@@ -74,7 +107,17 @@ public final class ListenerTls {
      * @throws ConfigurationException if they can't be used
      */
     public static ListenerTls open(TlsFiles sources, Time time) throws ConfigurationException {
-        ListenerTls opened = new ListenerTls(sources, time);
+        return open(sources, Optional.empty(), time);
+    }
+
+    /**
+     * Reads the files of a listener that is called at this address. A reload must not remove it from the certificate.
+     *
+     * @throws ConfigurationException if they can't be used
+     */
+    public static ListenerTls open(TlsFiles sources, Optional<HostPort> address, Time time)
+            throws ConfigurationException {
+        ListenerTls opened = new ListenerTls(sources, address, time);
         if (BoundedTextFile.isWorldReadable(sources.key().path())) {
             LOG.warn(
                     "event=key-for-everyone file={} why=\"every user of this machine may read the private key: chmod"
@@ -104,20 +147,22 @@ public final class ListenerTls {
 
     /** The certificate in use, and whether the last change of the files was accepted. Never blocks. */
     public CertificateStatus status() {
-        return CertificateStatus.of(sources.listener(), files.value().material(), files.status(), time.instant());
+        return CertificateStatus.of(
+                sources.listener(), files.value().material(), files.status(), findDistrust(), time.instant());
     }
 
     /** Why nodes with the same authorities reject this listener's certificate; empty if they accept it, or for the API. */
     public Optional<String> findDistrust() {
-        return sources.role()
-                .flatMap(role -> files.value().material().findDistrust(time.instant()))
-                .map(why -> sources.certificate() + ": is not issued by an authority in "
-                        + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
+        return files.value().distrust().map(why -> sources.certificate() + ": " + why);
     }
 
     /** Whether clients that connect to this address accept the certificate. */
-    public boolean isValidFor(HostPort address) {
-        return SubjectAlternativeNames.matchesHost(files.value().material().certificate(), address.certificateName());
+    public boolean isValidFor(HostPort called) {
+        return isValidFor(files.value(), called);
+    }
+
+    private static boolean isValidFor(LoadedContexts loaded, HostPort called) {
+        return SubjectAlternativeNames.matchesHost(loaded.material().certificate(), called.certificateName());
     }
 
     /**
@@ -133,6 +178,7 @@ public final class ListenerTls {
                     }
                 });
                 lastExpiryWarnings.clear();
+                isDistrustLogged = false;
                 logLoaded();
             }
             case REJECTED ->
@@ -145,6 +191,7 @@ public final class ListenerTls {
             case RESTORED -> LOG.info("event=certificate-as-before listener={}", sources.listener());
             case UNCHANGED -> {}
         }
+        warnIfDistrusted();
         warnBeforeExpiry();
         Instant now = time.instant();
         if (Duration.between(ticketKeysChanged, now).abs().toSeconds() >= SslContextFactory.SESSION_SECONDS) {
@@ -169,6 +216,15 @@ public final class ListenerTls {
                         status.listener(),
                         TlsMaterial.subject(spare),
                         spare.getNotAfter().toInstant()));
+    }
+
+    private void warnIfDistrusted() {
+        if (!isDistrustLogged) {
+            isDistrustLogged = true;
+            findDistrust()
+                    .ifPresent(why ->
+                            LOG.warn("event=certificate-distrusted listener={} why=\"{}\"", sources.listener(), why));
+        }
     }
 
     /** Logs each certificate that needs attention, once a day. */
@@ -287,6 +343,7 @@ public final class ListenerTls {
      * @param ends of all certificates on which the listener depends, its own first
      * @param loaded when the certificate in use was read
      * @param failure why the present content of the files is not used; empty: it is
+     * @param distrust why the other nodes reject the certificate in use; empty if they accept it, or for the API
      */
     public record CertificateStatus(
             String listener,
@@ -296,10 +353,15 @@ public final class ListenerTls {
             Instant notAfter,
             List<CertificateEnd> ends,
             Instant loaded,
-            Optional<Failure> failure) {
+            Optional<Failure> failure,
+            Optional<String> distrust) {
 
         static CertificateStatus of(
-                String listener, TlsMaterial tlsMaterial, ReloadedFiles.ReloadStatus files, Instant now) {
+                String listener,
+                TlsMaterial tlsMaterial,
+                ReloadedFiles.ReloadStatus files,
+                Optional<String> distrust,
+                Instant now) {
             X509Certificate own = tlsMaterial.certificate();
             return new CertificateStatus(
                     listener,
@@ -309,7 +371,8 @@ public final class ListenerTls {
                     own.getNotAfter().toInstant(),
                     tlsMaterial.ends(now),
                     files.loaded(),
-                    files.failure());
+                    files.failure(),
+                    distrust);
         }
 
         /** The earliest expiry among the trusted authorities; empty: there are none. */

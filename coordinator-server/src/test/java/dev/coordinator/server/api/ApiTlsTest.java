@@ -15,6 +15,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.tls.TlsTrouble;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
+import dev.coordinator.server.config.NodeConfiguration.RaftTls;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
@@ -292,6 +293,22 @@ final class ApiTlsTest {
         assertThat(shown.getLoadedMs()).isEqualTo(time.millis());
         assertThat(shown.getReloadFailedMs()).isEqualTo(time.millis());
         assertThat(shown.getReloadFailure()).contains("n1.crt: has no host or address");
+    }
+
+    @Test
+    void statusReportsARaftCertificateThatTheOtherNodesReject() throws Exception {
+        TestNode node = node(ClientAuth.NONE);
+        RaftTls files = new RaftTls(
+                Optional.of(folder.resolve("n1.crt")),
+                Optional.of(folder.resolve("n1.key")),
+                Optional.of(folder.resolve("other.crt")));
+        node.nodes.certificates =
+                List.of(ListenerTls.open(TlsFiles.of(files).orElseThrow(), time).status());
+
+        assertThat(status(node, "localhost", trusting("ca.crt")).getFindingsList())
+                .filteredOn(finding -> finding.getCheck().equals("certificates"))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getText()).contains("so the other nodes reject it"));
     }
 
     /** Stream of check-ins of one instance. */

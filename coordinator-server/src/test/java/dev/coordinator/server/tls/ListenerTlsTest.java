@@ -2,6 +2,7 @@ package dev.coordinator.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
@@ -10,10 +11,13 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +36,7 @@ final class ListenerTlsTest {
     void n1Listens() throws ConfigurationException {
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
-        tls = ListenerTls.open(sources(folder), time);
+        tls = ListenerTls.open(sources(folder), HostPort.parse("localhost:7401"), time);
     }
 
     @Test
@@ -110,6 +114,72 @@ final class ListenerTlsTest {
 
         assertThat(tls.status().failure())
                 .hasValueSatisfying(failure -> assertThat(failure.why()).endsWith("ca.crt: does not exist"));
+    }
+
+    @Test
+    void renewalWithoutItsIntermediateIsRejectedUntilThatIsAppended() throws IOException {
+        TestAuthority middle = authority.intermediate("Middle");
+        middle.node("n1-renewed").writeTo(folder, "n1");
+        assertRejected("so the other nodes reject it: no valid certificate there has the name and key of CN=Middle");
+
+        Files.writeString(folder.resolve("n1.crt"), middle.certificate(), StandardOpenOption.APPEND);
+        assertLoaded("CN=n1-renewed");
+    }
+
+    @Test
+    void certificateOfAnotherAuthorityIsRejectedUntilThatIsTrusted() {
+        TestAuthority next = new TestAuthority("The next authority");
+        next.node("n1-next").writeTo(folder, "n1");
+        assertRejected("is not issued by an authority in raft.tls.ca");
+
+        next.writeTo(folder, "ca.crt");
+        assertLoaded("CN=n1-next");
+    }
+
+    @Test
+    void authoritiesThatDoNotTrustTheOwnCertificateAreRejected() {
+        new TestAuthority("An authority").writeTo(folder, "ca.crt");
+
+        assertRejected("is not issued by an authority in raft.tls.ca");
+    }
+
+    @Test
+    void renewalThatLosesTheAddressOfTheNodeIsRejected() {
+        authority
+                .leaf("n2")
+                .names(GeneralName.dNSName, "n2.example")
+                .names(GeneralName.uniformResourceIdentifier, CertificateRoles.RAFT_PEER)
+                .writeTo(folder, "n1");
+
+        assertRejected("and no longer for localhost, the raft address of this node in cluster.nodes");
+    }
+
+    @Test
+    void flawWithWhichTheNodeHasStartedIsReportedAndPreventsNoRenewal() throws IOException {
+        new TestAuthority("The authority of the others").writeTo(folder, "ca.crt");
+        tls = ListenerTls.open(sources(folder), HostPort.parse("another.example:7401"), time);
+
+        authority.node("n1-renewed").writeTo(folder, "n1");
+
+        assertLoaded("CN=n1-renewed");
+        assertThat(tls.status().distrust().orElseThrow()).contains("is not issued by an authority in raft.tls.ca");
+    }
+
+    private void assertRejected(String why) {
+        Instant loaded = tls.status().loaded();
+        time.advance(Duration.ofSeconds(1));
+        tls.tick();
+        tls.tick();
+        assertThat(tls.status().loaded()).isEqualTo(loaded);
+        assertThat(tls.status().failure().orElseThrow().why()).contains(why);
+        assertThat(tls.status().distrust()).isEmpty();
+    }
+
+    private void assertLoaded(String subject) {
+        tls.tick();
+        tls.tick();
+        assertThat(tls.status().failure()).isEmpty();
+        assertThat(tls.status().subject()).isEqualTo(subject);
     }
 
     static TlsFiles sources(Path folder) {

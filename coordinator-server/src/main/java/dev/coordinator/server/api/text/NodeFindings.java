@@ -92,6 +92,16 @@ public final class NodeFindings {
                         + "; otherwise stop each node, and run on it: coordinator-server readdress --config FILE");
     }
 
+    /** Warning about a node that has started with a certificate that {@code coordinator-server check} rejects. */
+    public static Finding distrusted(String node, String why) {
+        return finding(
+                Severity.SEVERITY_WARNING,
+                "certificates",
+                node,
+                "uses a certificate that fails the check against its own authorities: " + why,
+                RELOADED);
+    }
+
     private void checkRole(boolean isStalled) {
         if (status.getRole() == NodeRole.NODE_ROLE_FAILED) {
             problem(
