@@ -42,7 +42,7 @@ public final class ListenerTls {
     private final ReloadedFiles<LoadedContexts> files;
     private final Map<CertificateEnd, Instant> lastExpiryWarnings = new HashMap<>();
     private @Nullable SslProvider loggedProvider;
-    private Instant ticketKeysChanged;
+    private Instant sessionsForgotten;
     private boolean isDistrustLogged;
 
     /** Key of the contexts of one listener. */
@@ -60,7 +60,7 @@ public final class ListenerTls {
         this.sources = sources;
         this.address = address;
         this.time = time;
-        this.ticketKeysChanged = time.instant();
+        this.sessionsForgotten = time.instant();
         this.files = new ReloadedFiles<>(this::load, this::requireNoWorse, time);
     }
 
@@ -194,10 +194,22 @@ public final class ListenerTls {
         warnIfDistrusted();
         warnBeforeExpiry();
         Instant now = time.instant();
-        if (Duration.between(ticketKeysChanged, now).abs().toSeconds() >= SslContextFactory.SESSION_SECONDS) {
-            ticketKeysChanged = now;
-            contexts.values().forEach(TlsProviders::forgetSessions);
+        if (Duration.between(sessionsForgotten, now).abs().toSeconds() >= SslContextFactory.SESSION_SECONDS) {
+            sessionsForgotten = now;
+            forgetSessions();
         }
+    }
+
+    /**
+     * Replaces the contexts for incoming connections, so that every client must present its certificate again. The
+     * timeout of sessions is not enough: BoringSSL ignores it, and with the JDK each resumption yields a new ticket.
+     */
+    private void forgetSessions() {
+        contexts.forEach((kind, context) -> {
+            if (kind.server()) {
+                context.replace(buildFromFilesInUse(kind));
+            }
+        });
     }
 
     private void logLoaded() {
@@ -245,15 +257,12 @@ public final class ListenerTls {
     }
 
     private synchronized SslContext context(ContextKey kind) {
-        ReloadingSslContext known = contexts.get(kind);
-        if (known != null) {
-            return known;
-        }
+        return contexts.computeIfAbsent(kind, absent -> new ReloadingSslContext(buildFromFilesInUse(kind)));
+    }
+
+    private SslContext buildFromFilesInUse(ContextKey kind) {
         try {
-            ReloadingSslContext created =
-                    new ReloadingSslContext(build(kind, files.value().material()));
-            contexts.put(kind, created);
-            return created;
+            return build(kind, files.value().material());
         } catch (ConfigurationException e) {
             throw new IllegalStateException("TLS rejects material that was validated", e);
         }

@@ -2,12 +2,8 @@ package dev.coordinator.server.tls;
 
 import com.google.common.base.Throwables;
 import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.OpenSslSessionContext;
-import io.netty.handler.ssl.OpenSslSessionTicketKey;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import java.security.PublicKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.util.Optional;
@@ -37,22 +33,6 @@ final class TlsProviders {
                 .filter(certificate -> !isSupported(certificate))
                 .findFirst()
                 .map(certificate -> "the key of " + TlsMaterial.subject(certificate) + " is not RSA, P-256 or P-384");
-    }
-
-    /** BoringSSL resumes a session of TLS 1.3 for two days, whatever its timeout, unless the key of its ticket is gone. */
-    static void forgetSessions(SslContext context) {
-        if (context.isServer() && context.sessionContext() instanceof OpenSslSessionContext sessions) {
-            sessions.setTicketKeys(new OpenSslSessionTicketKey(
-                    random(OpenSslSessionTicketKey.NAME_SIZE),
-                    random(OpenSslSessionTicketKey.HMAC_KEY_SIZE),
-                    random(OpenSslSessionTicketKey.AES_KEY_SIZE)));
-        }
-    }
-
-    private static byte[] random(int length) {
-        byte[] bytes = new byte[length];
-        new SecureRandom().nextBytes(bytes);
-        return bytes;
     }
 
     private static boolean isSupported(X509Certificate certificate) {

@@ -13,8 +13,12 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,16 +26,20 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -199,6 +207,54 @@ final class TlsHandshakesTest {
             time.advance(Duration.ofMinutes(5));
             tls.tick();
         }
+    }
+
+    @Test
+    void resumptionDoesNotExtendASessionOfTheJdk() throws Exception {
+        authority.node("n1").ed25519().writeTo(folder, "n1");
+        tls.tick();
+        tls.tick();
+        AtomicInteger fullHandshakes = new AtomicInteger();
+        client = countingClient(fullHandshakes);
+
+        List<Integer> counts = new ArrayList<>();
+        for (int minute = 0; minute < 7; minute++) {
+            echo(1);
+            counts.add(fullHandshakes.get());
+            time.advance(Duration.ofMinutes(1));
+            tls.tick();
+        }
+
+        assertThat(welcomed).noneMatch(ReferenceCountedOpenSslEngine.class::isInstance);
+        assertThat(counts).containsExactly(1, 1, 1, 1, 1, 2, 2);
+    }
+
+    /** A client that counts the server's certificates. A resumed session has none. */
+    private SSLContext countingClient(AtomicInteger certificates) throws IOException {
+        authority.leaf("client").writeTo(folder, "client");
+        SslContext context = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .keyManager(
+                        folder.resolve("client.crt").toFile(),
+                        folder.resolve("client.key").toFile())
+                .trustManager(new X509TrustManager() {
+                    @Override
+                    public void checkServerTrusted(X509Certificate[] chain, String authType) {
+                        certificates.incrementAndGet();
+                    }
+
+                    @Override
+                    public void checkClientTrusted(X509Certificate[] chain, String authType) {
+                        throw new UnsupportedOperationException();
+                    }
+
+                    @Override
+                    public X509Certificate[] getAcceptedIssuers() {
+                        return new X509Certificate[0];
+                    }
+                })
+                .build();
+        return ((JdkSslContext) context).context();
     }
 
     private static boolean isResumed(SSLEngine engine) {
