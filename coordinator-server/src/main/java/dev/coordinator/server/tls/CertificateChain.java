@@ -19,9 +19,11 @@ import javax.security.auth.x500.X500Principal;
  * Certificates that a listener sends, in the order that TLS requires: its own, each followed by its issuer's. In files
  * the order varies, and some contain duplicates, old intermediates or roots that are not needed.
  *
+ * @param alternatives sent after them, for clients of other roots: copies of an issuer that another authority has signed
  * @param leftOut the upper end of the chain in the file, from its first expired certificate
  */
-record CertificateChain(List<X509Certificate> certificates, List<X509Certificate> leftOut) {
+record CertificateChain(
+        List<X509Certificate> certificates, List<X509Certificate> alternatives, List<X509Certificate> leftOut) {
 
     /**
      * Builds the chain of {@code own} from the certificates of its file.
@@ -37,19 +39,25 @@ record CertificateChain(List<X509Certificate> certificates, List<X509Certificate
             Instant now)
             throws ConfigurationException {
         List<X509Certificate> path = new ArrayList<>(List.of(own));
-        Optional<X509Certificate> issuer = issuer(own, all, now);
-        while (issuer.isPresent() && !path.contains(issuer.get())) {
+        Optional<X509Certificate> issuer = nextIssuer(path, all, now);
+        while (issuer.isPresent()) {
             path.add(issuer.get());
-            issuer = issuer(issuer.get(), all, now);
+            issuer = nextIssuer(path, all, now);
         }
-        requireNoStranger(file, path, all, now);
         int length = (int) path.stream().takeWhile(each -> isValid(each, now)).count();
+        List<X509Certificate> valid = List.copyOf(path.subList(0, length));
         CertificateChain chain = new CertificateChain(
-                List.copyOf(path.subList(0, length)), List.copyOf(path.subList(length, path.size())));
+                valid, alternatives(valid, all, now), List.copyOf(path.subList(length, path.size())));
+        requireNoStranger(file, path, chain.alternatives, all, now);
         if (!chain.leftOut.isEmpty() && !chain.endsAtASpare(authorities, now)) {
             requireValid(file, chain.leftOut.get(0), now);
         }
         return chain;
+    }
+
+    /** All that the listener sends. TLS 1.3 lets a client choose its path among them. */
+    List<X509Certificate> sent() {
+        return Stream.concat(certificates.stream(), alternatives.stream()).toList();
     }
 
     /**
@@ -60,7 +68,7 @@ record CertificateChain(List<X509Certificate> certificates, List<X509Certificate
     private boolean endsAtASpare(List<X509Certificate> authorities, Instant now) {
         List<X509Certificate> valid =
                 authorities.stream().filter(each -> isValid(each, now)).toList();
-        if (anchor(certificates, valid).isPresent()) {
+        if (anchor(sent(), valid).isPresent()) {
             return true;
         }
         return certificates.size() > 1
@@ -87,12 +95,22 @@ record CertificateChain(List<X509Certificate> certificates, List<X509Certificate
     }
 
     private static void requireNoStranger(
-            ConfiguredFile file, List<X509Certificate> path, List<X509Certificate> all, Instant now)
+            ConfiguredFile file,
+            List<X509Certificate> path,
+            List<X509Certificate> alternatives,
+            List<X509Certificate> all,
+            Instant now)
             throws ConfigurationException {
         X509Certificate last = path.get(path.size() - 1);
-        boolean isWhole = last.getIssuerX500Principal().equals(last.getSubjectX500Principal());
-        Set<X500Principal> subjects =
-                path.stream().map(X509Certificate::getSubjectX500Principal).collect(Collectors.toSet());
+        Set<X500Principal> subjects = Stream.concat(path.stream(), alternatives.stream())
+                .map(X509Certificate::getSubjectX500Principal)
+                .collect(Collectors.toSet());
+        Set<X500Principal> issuers = Stream.concat(path.stream(), alternatives.stream())
+                .map(X509Certificate::getIssuerX500Principal)
+                .collect(Collectors.toSet());
+        boolean isWhole = all.stream()
+                .anyMatch(each -> each.getIssuerX500Principal().equals(each.getSubjectX500Principal())
+                        && issuers.contains(each.getSubjectX500Principal()));
         for (X509Certificate each : all) {
             if (!isWhole && !subjects.contains(each.getSubjectX500Principal()) && !hasExpired(each, now)) {
                 throw new ConfigurationException(
@@ -106,22 +124,65 @@ record CertificateChain(List<X509Certificate> certificates, List<X509Certificate
     }
 
     /**
-     * Of several certificates with the issuer's name, the first whose key signed and that is valid. If that one was
-     * renewed, the latest copy.
+     * The certificate that continues a path. Of several with the issuer's name, it is the first whose key signed and that
+     * is valid. If that one was renewed, it is the latest copy. A cross-signed root precedes the self-signed one, which
+     * is of no use to a client that doesn't have it.
      */
-    private static Optional<X509Certificate> issuer(X509Certificate issued, List<X509Certificate> all, Instant now) {
+    private static Optional<X509Certificate> nextIssuer(
+            List<X509Certificate> path, List<X509Certificate> all, Instant now) {
+        X509Certificate issued = path.get(path.size() - 1);
+        if (isSelfSigned(issued)) {
+            return Optional.empty();
+        }
         List<X509Certificate> named = all.stream()
                 .filter(each -> each.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
+                .filter(each -> path.stream().noneMatch(known -> hasSameNameAndKey(each, known)))
                 .toList();
         List<X509Certificate> signers =
                 named.stream().filter(each -> hasIssued(each, issued)).toList();
-        List<X509Certificate> valid =
-                signers.stream().filter(each -> isValid(each, now)).toList();
+        List<X509Certificate> valid = signers.stream()
+                .filter(each -> isValid(each, now))
+                .sorted(Comparator.comparing(CertificateChain::isSelfSigned))
+                .toList();
         return valid.stream()
-                .filter(each ->
-                        each.getIssuerX500Principal().equals(valid.get(0).getIssuerX500Principal()))
+                .filter(each -> isCopy(each, valid.get(0)))
                 .max(Comparator.comparing(X509Certificate::getNotAfter))
                 .or(() -> Stream.concat(signers.stream(), named.stream()).findFirst());
+    }
+
+    /** The valid certificates that lead from the path to other roots, without these roots. */
+    private static List<X509Certificate> alternatives(
+            List<X509Certificate> path, List<X509Certificate> all, Instant now) {
+        List<X509Certificate> latestFirst = all.stream()
+                .filter(each -> !path.contains(each) && isValid(each, now) && !isSelfSigned(each))
+                .sorted(Comparator.comparing(X509Certificate::getNotAfter).reversed())
+                .toList();
+        List<X509Certificate> sent = new ArrayList<>(path);
+        for (int i = 0; i < sent.size(); i++) {
+            for (X509Certificate each : latestFirst) {
+                if (hasIssued(each, sent.get(i)) && sent.stream().noneMatch(known -> isCopy(each, known))) {
+                    sent.add(each);
+                }
+            }
+        }
+        return List.copyOf(sent.subList(path.size(), sent.size()));
+    }
+
+    /** Whether the two differ at most by a renewal. */
+    private static boolean isCopy(X509Certificate one, X509Certificate other) {
+        return hasSameNameAndKey(one, other)
+                && one.getIssuerX500Principal().equals(other.getIssuerX500Principal())
+                && isSelfSigned(one) == isSelfSigned(other);
+    }
+
+    static boolean hasSameNameAndKey(X509Certificate one, X509Certificate other) {
+        return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+                && one.getPublicKey().equals(other.getPublicKey());
+    }
+
+    /** The names don't tell: a new root may have the name of the old one that has signed it. */
+    private static boolean isSelfSigned(X509Certificate certificate) {
+        return hasIssued(certificate, certificate);
     }
 
     private static boolean hasIssued(X509Certificate issuer, X509Certificate issued) {

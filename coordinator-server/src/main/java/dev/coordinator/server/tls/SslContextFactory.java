@@ -13,6 +13,7 @@ import java.security.KeyStore;
 import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
 
 /** Factory of SSL contexts from TLS material: TLS 1.3 only. */
 final class SslContextFactory {
@@ -31,7 +32,9 @@ final class SslContextFactory {
     static SslContext server(
             TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider, Time time)
             throws ConfigurationException {
-        SslContextBuilder builder = SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial))
+        SslContextBuilder builder = (provider == SslProvider.JDK
+                        ? SslContextBuilder.forServer(keyManagers(sources, tlsMaterial))
+                        : SslContextBuilder.forServer(tlsMaterial.key(), chain(tlsMaterial)))
                 .clientAuth(
                         switch (sources.clientAuth()) {
                             case NONE -> ClientAuth.NONE;
@@ -70,8 +73,28 @@ final class SslContextFactory {
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new ConfigurationException(sources.certificate(), "can't be used for TLS: " + e.getMessage());
+            throw unusable(sources, e);
         }
+    }
+
+    /** For a server of the JDK, Netty ignores the type of store, and the default one rejects a chain that branches. */
+    private static KeyManagerFactory keyManagers(TlsFiles sources, TlsMaterial tlsMaterial)
+            throws ConfigurationException {
+        try {
+            char[] noPassword = {};
+            KeyStore store = KeyStore.getInstance(KEY_STORE);
+            store.load(null, null);
+            store.setKeyEntry("key", tlsMaterial.key(), noPassword, chain(tlsMaterial));
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, noPassword);
+            return factory;
+        } catch (IOException | GeneralSecurityException e) {
+            throw unusable(sources, e);
+        }
+    }
+
+    private static ConfigurationException unusable(TlsFiles sources, Exception cause) {
+        return new ConfigurationException(sources.certificate(), "can't be used for TLS: " + cause.getMessage());
     }
 
     private static X509Certificate[] chain(TlsMaterial tlsMaterial) {

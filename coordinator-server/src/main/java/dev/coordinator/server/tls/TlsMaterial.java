@@ -67,7 +67,7 @@ record TlsMaterial(
     }
 
     private static TlsMaterial of(CertificateChain chain, PrivateKey key, List<X509Certificate> authorities) {
-        Optional<X509Certificate> anchor = CertificateChain.anchor(chain.certificates(), authorities);
+        Optional<X509Certificate> anchor = CertificateChain.anchor(chain.sent(), authorities);
         List<CertificateEnd> needed = new ArrayList<>();
         needed.add(CertificateEnd.of(CertificateUse.OWN, chain.certificates().get(0)));
         chain.intermediates(authorities)
@@ -81,13 +81,12 @@ record TlsMaterial(
             }
         }
         return new TlsMaterial(
-                chain.certificates(), chain.leftOut(), key, authorities, List.copyOf(needed), List.copyOf(others));
+                chain.sent(), chain.leftOut(), key, authorities, List.copyOf(needed), List.copyOf(others));
     }
 
     private static boolean isRenewed(X509Certificate authority, List<X509Certificate> all) {
         return all.stream()
-                .anyMatch(other -> other.getSubjectX500Principal().equals(authority.getSubjectX500Principal())
-                        && other.getPublicKey().equals(authority.getPublicKey())
+                .anyMatch(other -> CertificateChain.hasSameNameAndKey(other, authority)
                         && CertificateChain.outlasts(other, authority));
     }
 
