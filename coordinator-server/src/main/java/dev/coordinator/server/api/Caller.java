@@ -10,6 +10,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -19,6 +20,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -157,8 +160,8 @@ final class Caller {
         };
 
         /** Notes the certificate of a connection that the gRPC library is about to receive. */
-        static void remember(SocketAddress remote, SSLSession session, boolean cameWithMany) {
-            SECURED.put(remote, new CallOrigin(RemoteAddress.of(remote), false, certificate(session), cameWithMany));
+        static void remember(SocketAddress remote, PresentedCertificate certificate, boolean cameWithMany) {
+            SECURED.put(remote, new CallOrigin(RemoteAddress.of(remote), false, certificate, cameWithMany));
         }
 
         /** Returns the caller as known from the connection, not authenticated. */
@@ -179,16 +182,17 @@ final class Caller {
                     headers.containsKey(CallerHeaders.PATIENT));
         }
 
-        /** Returns the client certificate of a TLS session. */
-        static PresentedCertificate certificate(SSLSession session) {
+        /** Returns the client certificate of a TLS session. It expires with the first certificate that it depends on. */
+        static PresentedCertificate certificate(SSLSession session, ListenerTls listener) {
             try {
-                return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                        ? new PresentedCertificate(
-                                SubjectAlternativeNames.list(certificate).stream()
-                                        .filter(CallOrigin::isPlain)
-                                        .toList(),
-                                certificate.getNotAfter().toInstant().toEpochMilli())
-                        : PresentedCertificate.NONE;
+                List<X509Certificate> chain = Arrays.stream(session.getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList();
+                return new PresentedCertificate(
+                        SubjectAlternativeNames.list(chain.get(0)).stream()
+                                .filter(CallOrigin::isPlain)
+                                .toList(),
+                        listener.endOfClientChain(chain).toEpochMilli());
             } catch (SSLPeerUnverifiedException none) {
                 return PresentedCertificate.NONE;
             }

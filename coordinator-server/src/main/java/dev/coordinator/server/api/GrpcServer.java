@@ -119,7 +119,7 @@ final class GrpcServer {
             channel.pipeline()
                     .addLast(handshakes.acceptor(
                             listener.serverContext(HTTP2),
-                            (connection, handler) -> welcome(connection, handler, handshakes.isCrowded())));
+                            (connection, handler) -> welcome(connection, handler, listener, handshakes.isCrowded())));
             return channel;
         }));
         try {
@@ -129,8 +129,9 @@ final class GrpcServer {
         }
     }
 
-    private static boolean welcome(Channel connection, SslHandler tls, boolean cameWithMany) {
-        CallOrigin.remember(connection.remoteAddress(), tls.engine().getSession(), cameWithMany);
+    private static boolean welcome(Channel connection, SslHandler tls, ListenerTls listener, boolean cameWithMany) {
+        CallOrigin.remember(
+                connection.remoteAddress(), CallOrigin.certificate(tls.engine().getSession(), listener), cameWithMany);
         return HTTP2.get(0).equals(tls.applicationProtocol());
     }
 

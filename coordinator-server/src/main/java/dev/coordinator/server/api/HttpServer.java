@@ -99,7 +99,7 @@ final class HttpServer {
 
             @Override
             public PresentedCertificate certificate(SSLSession session) {
-                return CallOrigin.certificate(session);
+                return CallOrigin.certificate(session, tls);
             }
         };
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -24,6 +25,9 @@ import javax.security.auth.x500.X500Principal;
  */
 record CertificateChain(
         List<X509Certificate> certificates, List<X509Certificate> alternatives, List<X509Certificate> leftOut) {
+
+    /** Limits the signatures that are verified for one peer. The JDK accepts no longer chain. */
+    private static final int MAX_PRESENTED = 10;
 
     /**
      * Builds the chain of {@code own} from the certificates of its file.
@@ -92,6 +96,46 @@ record CertificateChain(
         return authorities.stream()
                 .filter(authority -> issued.stream().anyMatch(each -> hasIssued(authority, each)))
                 .max(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    /**
+     * The last instant at which the chain of a peer leads to one of the authorities. Certificates that it doesn't need
+     * don't count. Verifies no signature if its own certificate is the first to expire.
+     *
+     * @param presented the peer's own certificate first
+     */
+    static Instant end(List<X509Certificate> presented, List<X509Certificate> authorities) {
+        X509Certificate own = presented.get(0);
+        Instant earliest = presented.stream()
+                .map(CertificateChain::end)
+                .min(Instant::compareTo)
+                .orElseThrow();
+        if (earliest.equals(end(own)) || authorities.contains(own)) {
+            return end(own);
+        }
+        List<X509Certificate> unreached =
+                new ArrayList<>(presented.subList(1, Math.min(presented.size(), MAX_PRESENTED)));
+        PriorityQueue<X509Certificate> latestFirst = new PriorityQueue<>(
+                Comparator.comparing(X509Certificate::getNotAfter).reversed());
+        latestFirst.add(own);
+        Instant end = end(own);
+        while (!latestFirst.isEmpty()) {
+            X509Certificate issued = latestFirst.remove();
+            end = end(issued).isBefore(end) ? end(issued) : end;
+            if (anchor(List.of(issued), authorities).isPresent()) {
+                return end;
+            }
+            List<X509Certificate> issuers = unreached.stream()
+                    .filter(each -> each.getBasicConstraints() >= 0 && hasIssued(each, issued))
+                    .toList();
+            unreached.removeAll(issuers);
+            latestFirst.addAll(issuers);
+        }
+        return earliest;
+    }
+
+    private static Instant end(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
     }
 
     private static void requireNoStranger(

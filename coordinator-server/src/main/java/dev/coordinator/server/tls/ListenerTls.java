@@ -156,6 +156,15 @@ public final class ListenerTls {
         return files.value().distrust().map(why -> sources.certificate() + ": " + why);
     }
 
+    /**
+     * The last instant at which a client's certificate and the intermediates that it needs are valid.
+     *
+     * @param chain verified by TLS; the client's own certificate first
+     */
+    public Instant endOfClientChain(List<X509Certificate> chain) {
+        return CertificateChain.end(chain, files.value().material().authorities());
+    }
+
     /** Whether clients that connect to this address accept the certificate. */
     public boolean isValidFor(HostPort called) {
         return isValidFor(files.value(), called);

@@ -23,7 +23,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.AfterEach;
@@ -37,12 +41,12 @@ final class AccessByCertificateTest {
     @TempDir
     Path folder;
 
+    private final TestAuthority authority = new TestAuthority("An authority");
     private ListenerTls tls;
     private AccessControlledNode guarded;
 
     @BeforeEach
     void start() throws IOException {
-        TestAuthority authority = new TestAuthority("An authority");
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
         authority.leaf("a").names(GeneralName.dNSName, "a.orders.example").writeTo(folder, "a");
@@ -119,6 +123,34 @@ final class AccessByCertificateTest {
         assertThat(post(httpClient(Optional.of("a")), "a").statusCode())
                 .as("by the old authority, which isn't requested")
                 .isEqualTo(401);
+    }
+
+    @Test
+    void openConnectionsLoseTheirAccessWhenTheIntermediateExpires() throws Exception {
+        Instant end = TestAuthority.VALID_TO.minus(Duration.ofDays(1));
+        TestAuthority middle = new TestAuthority("Middle");
+        middle.leaf("a").names(GeneralName.dNSName, "a.orders.example").writeTo(folder, "a");
+        Files.writeString(
+                folder.resolve("a.crt"),
+                middle.certifiedBy(authority, TestAuthority.VALID_FROM, end),
+                StandardOpenOption.APPEND);
+        HttpClient http = httpClient(Optional.of("a"));
+        ManagedChannel channel = channel(
+                ClientTls.trusting(folder.resolve("ca.crt")).showing(folder.resolve("a.crt"), folder.resolve("a.key")));
+        try {
+            var leases = LeaseServiceGrpc.newBlockingStub(channel);
+            assertThat(post(http, "a").statusCode()).isEqualTo(200);
+            leases.checkIn(TestNode.checkIn("orders", "a", 1, 1).build());
+
+            guarded.accessTime.setWallClock(end.plusSeconds(1));
+
+            assertThat(post(http, "a").body()).contains("CREDENTIAL_EXPIRED");
+            Status expired = TestNode.statusOf(
+                    () -> leases.checkIn(TestNode.checkIn("orders", "a", 1, 2).build()));
+            assertThat(TestNode.info(expired).getReason()).isEqualTo("CREDENTIAL_EXPIRED");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private HttpResponse<String> post(HttpClient client, String instance) throws IOException, InterruptedException {

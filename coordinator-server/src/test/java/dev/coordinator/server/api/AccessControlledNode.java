@@ -39,6 +39,7 @@ final class AccessControlledNode implements AutoCloseable {
 
     final List<Audit.AuditEntry> audited = new CopyOnWriteArrayList<>();
     final List<LimitKind> reached = new CopyOnWriteArrayList<>();
+    final ManualTime accessTime = new ManualTime();
     final TestNode node;
     private final AccessControl access;
     private final Path file;
@@ -50,7 +51,7 @@ final class AccessControlledNode implements AutoCloseable {
     AccessControlledNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
         file = folder.resolve("access.yaml");
         Files.write(file, List.of(rules));
-        access = AccessControl.open(file, new Silence(), new ManualTime());
+        access = AccessControl.open(file, new Silence(), accessTime);
         ApiSecurity apiSecurity =
                 new ApiSecurity(Optional.of(access), audited::add, reached::add, () -> {}, outcome -> {});
         node = tls.isPresent() ? TestNode.withTls(tls.get(), apiSecurity) : TestNode.signing(folder, apiSecurity);

@@ -3,6 +3,7 @@ package dev.coordinator.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.common.text.PemFile;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
@@ -120,6 +121,28 @@ final class CertificateChainTest {
                         .findDistrust())
                 .as("an intermediate of the same name with another key")
                 .isPresent();
+    }
+
+    @Test
+    void theChainOfAClientEndsWithTheFirstCertificateThatItNeeds() throws IOException {
+        ListenerTls tls = open(rootCertificate, middleCertificate);
+        String ending = until(3, middle, root);
+
+        assertThat(endOfClient(tls, middleCertificate)).isEqualTo(day(300));
+        assertThat(endOfClient(tls, ending)).isEqualTo(day(3));
+        assertThat(endOfClient(tls, ending, until(30, middle, root)))
+                .as("a renewed intermediate")
+                .isEqualTo(day(30));
+        assertThat(endOfClient(tls, middleCertificate, until(-10, root, older)))
+                .as("an expired cross-signed root")
+                .isEqualTo(day(300));
+        assertThat(endOfClient(tls, ending, until(1000, middle, new TestAuthority("Root"))))
+                .as("a copy that no trusted authority has signed")
+                .isEqualTo(day(3));
+    }
+
+    private Instant endOfClient(ListenerTls tls, String... intermediates) {
+        return tls.endOfClientChain(PemFile.certificates(leaf.certificate() + String.join("", intermediates)));
     }
 
     private Instant day(int number) {

@@ -60,7 +60,7 @@ public final class TestAuthority {
     }
 
     /** Another certificate for the name and key of this authority, which may be its own issuer. */
-    String certifiedBy(TestAuthority issuer, Instant from, Instant to) {
+    public String certifiedBy(TestAuthority issuer, Instant from, Instant to) {
         return pem("CERTIFICATE", issuer.signed(issuer.builder(name, keys, from, to), true, List.of()));
     }
 
