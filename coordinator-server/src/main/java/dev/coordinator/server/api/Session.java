@@ -238,6 +238,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             instances.checkedIn(instance, checkedIn.renewalHandle().number(), logIndex, checkedIn.next());
             if (command instanceof Command.CheckIn full) {
                 instances.setIncarnation(instance, full.incarnation());
+                instances.setStatesLease(instance, statesLease(full));
             }
         }
     }
@@ -245,6 +246,9 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     private void commandFailed(long id, Command command, CommandFailure failure) {
         if (!ended) {
             requestFinished(id);
+            if (command instanceof Command.CheckIn full && statesLease(full)) {
+                instances.setStatesLease(instanceOf(full), true); // It may have been applied.
+            }
             checkInRejected(command);
             sendError(id, services.commands().replicationError(failure, ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ));
             completeIfDone();
@@ -255,6 +259,10 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         if (command instanceof Command.CheckIn checkIn) {
             instances.checkInRejected(instanceOf(checkIn));
         }
+    }
+
+    private static boolean statesLease(Command.CheckIn checkIn) {
+        return checkIn.attributes().leaseTtlMillis() != 0;
     }
 
     private static InstanceKey instanceOf(Command.CheckIn checkIn) {

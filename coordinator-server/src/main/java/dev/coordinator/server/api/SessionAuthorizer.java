@@ -7,6 +7,7 @@ import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.SessionInstances.SessionInstance;
+import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.SessionRequest;
@@ -16,9 +17,9 @@ import java.util.Optional;
 /**
  * Authorizes each message of a session. Belongs to the session's event loop.
  *
- * <p>A renewal contains only a handle. It is permitted if this session received the handle, and may still check in for
- * its instance. This also applies without access control: the address may belong to another cluster by now, where
- * the same handle stands for another instance.
+ * <p>A renewal contains only a handle. It is permitted if this session received the handle, and may still send the
+ * check-in that it stands for. This also applies without access control: the address may belong to another cluster by
+ * now, where the same handle stands for another instance.
  */
 final class SessionAuthorizer {
 
@@ -74,11 +75,20 @@ final class SessionAuthorizer {
         if (instance.updatePermissionsVersion(caller.permissionsVersion())) {
             return Optional.empty();
         }
-        Optional<Status> error = authInterceptor.authorize(caller, permissionFor(instance.key()), CALL);
+        Optional<Status> error = authInterceptor
+                .authorize(caller, permissionFor(instance.key()), CALL)
+                .or(() -> mayRepeatStatedLease(instance) ? Optional.empty() : Optional.of(unknownHandle(handle)));
         if (error.isPresent()) {
             instances.assignHandle(instance, 0);
         }
         return error;
+    }
+
+    /** If not, the client must send a full check-in, from which {@link CommandScreen} removes the lease. */
+    private boolean mayRepeatStatedLease(SessionInstance instance) {
+        return !instance.statesLease()
+                || caller.isPermitted(RequiredPermission.ofPool(
+                        Permission.SET_LEASE_TTL, instance.key().pool().value()));
     }
 
     /** Same error as for an unknown handle, so that it reveals nothing about the handles of others. */

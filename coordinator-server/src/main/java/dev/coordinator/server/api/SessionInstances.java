@@ -119,6 +119,17 @@ final class SessionInstances {
         }
     }
 
+    /**
+     * Records whether renewals of the instance repeat a stated lease, which the cluster stores with each full check-in.
+     */
+    void setStatesLease(InstanceKey key, boolean statesLease) {
+        SessionInstance instance = instances.get(key);
+        if (instance != null) {
+            instance.statesLease = statesLease;
+            instance.permissionsVersion = null;
+        }
+    }
+
     /** Records which incarnation of the instance has checked in last. */
     void setIncarnation(InstanceKey key, IncarnationId run) {
         SessionInstance instance = instances.get(key);
@@ -166,6 +177,7 @@ final class SessionInstances {
         private final InstanceKey key;
         private long handle;
         private long incarnationBits;
+        private boolean statesLease;
         private @Nullable Object permissionsVersion;
         private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;
@@ -187,6 +199,10 @@ final class SessionInstances {
         void setHandle(long newHandle) {
             handle = newHandle;
             permissionsVersion = null;
+        }
+
+        boolean statesLease() {
+            return statesLease;
         }
 
         /** Whether the permissions have not changed since the last call. */

@@ -161,6 +161,81 @@ final class AccessStreamsTest {
     }
 
     @Test
+    void renewalRepeatsAStatedLeaseOnlyWhileThatIsPermitted() throws IOException {
+        guarded.node.log.finalizeUpgrade();
+        permitStatedLeases("orders, bills");
+        Session session = new Session("a");
+        CheckInResponse orders = session.ask(statingLease(1, "orders", 1)).getCheckIn();
+        CheckInResponse bills = session.ask(statingLease(2, "bills", 1)).getCheckIn();
+        CheckInResponse plain = session.ask(checkInMessage(3, "plain", "a")).getCheckIn();
+        assertThat(session.ask(renewal(4, orders, 2)).hasCheckIn()).isTrue();
+
+        permitStatedLeases("bills");
+
+        assertThat(info(session.ask(renewal(5, orders, 3)).getError()).getReason())
+                .isEqualTo("UNKNOWN_HANDLE");
+        CheckInResponse full = session.ask(statingLease(6, "orders", 4)).getCheckIn();
+        assertThat(full.getLeaseTtlNotice()).contains("don't grant set_lease_ttl");
+        assertThat(full.getEpoch()).isEqualTo(orders.getEpoch());
+        assertThat(session.ask(renewal(7, bills, 2)).hasCheckIn()).isTrue();
+        assertThat(session.ask(renewal(8, plain, 2)).hasCheckIn()).isTrue();
+    }
+
+    @Test
+    void leaseThatIsStatedLaterNeedsThePermissionForRenewalsToo() throws IOException {
+        guarded.node.log.finalizeUpgrade();
+        permitStatedLeases("orders");
+        Session session = new Session("a");
+        CheckInResponse first = session.ask(checkInMessage(1, "orders", "a")).getCheckIn();
+        session.ask(renewal(2, first, 2));
+        session.ask(statingLease(3, "orders", 3));
+
+        permitStatedLeases("bills");
+
+        assertThat(info(session.ask(renewal(4, first, 4)).getError()).getReason())
+                .isEqualTo("UNKNOWN_HANDLE");
+        CheckInResponse plain = session.ask(checkInMessage(5, "orders", "a", 5)).getCheckIn();
+        assertThat(session.ask(renewal(6, plain, 6)).hasCheckIn())
+                .as("it no longer states one")
+                .isTrue();
+    }
+
+    /** A client may keep its handle if a response has none. */
+    @Test
+    void statedLeaseReturnsWithItsPermissionBecauseTheOldHandleIsUnknown() throws IOException {
+        guarded.node.log.finalizeUpgrade();
+        permitStatedLeases("orders");
+        Session session = new Session("a");
+        CheckInResponse first = session.ask(statingLease(1, "orders", 1)).getCheckIn();
+        permitStatedLeases("bills");
+        assertThat(session.ask(statingLease(2, "orders", 2)).getCheckIn().getHandle())
+                .isZero();
+
+        permitStatedLeases("orders");
+
+        assertThat(info(session.ask(renewal(3, first, 3)).getError()).getReason())
+                .isEqualTo("UNKNOWN_HANDLE");
+        assertThat(session.ask(statingLease(4, "orders", 4)).getCheckIn().getHandle())
+                .isNotZero();
+    }
+
+    private void permitStatedLeases(String pools) throws IOException {
+        guarded.rules(
+                "principals:",
+                principal("a", "a"),
+                "grants:",
+                "  - {to: [a], may: [check_in], pools: [\"*\"], instances: [a]}",
+                "  - {to: [a], may: [set_lease_ttl], pools: [" + pools + "]}");
+    }
+
+    private static SessionRequest statingLease(long id, String pool, long seq) {
+        return SessionRequest.newBuilder()
+                .setId(id)
+                .setCheckIn(checkIn(pool, "a", 11, seq).setLeaseTtlMs(20_000))
+                .build();
+    }
+
+    @Test
     void noNudgeIsSentForAPoolWithoutPermissionToCheckIn() throws IOException {
         Session session = new Session("a");
         session.ask(checkInMessage(1, "orders", "a"));
