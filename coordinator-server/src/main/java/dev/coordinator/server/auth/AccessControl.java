@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +87,9 @@ public final class AccessControl {
         }
         meter.fileChecked(status().failure().isEmpty());
         remoteKeySets.tick();
+        meter.keySetsChecked(
+                keySetFailures().size(),
+                keysInUse().values().stream().mapToInt(IssuerKeys::leftOutCount).sum());
     }
 
     /** Replaces the policy with its cache, so that every credential is judged again. */
@@ -96,6 +101,7 @@ public final class AccessControl {
     private void logLoaded() {
         LOG.info("event=access-loaded file={} fingerprint={}", file, rules.fingerprint());
         deadGrants().forEach(why -> LOG.warn("event=grant-never-matches file={} why=\"{}\"", file, why));
+        keysInFiles().forEach(RemoteKeySet::logLeftOut);
         List<String> unknown = rules.value().unknownRevoked();
         if (!unknown.isEmpty()) {
             LOG.warn(
@@ -120,6 +126,31 @@ public final class AccessControl {
     /** Describes the key sets that can't be fetched. Never blocks. */
     public List<String> keySetFailures() {
         return remoteKeySets.failures();
+    }
+
+    /** Describes the keys that aren't used, in one sentence for each issuer that has any. Never blocks. */
+    public List<String> leftOutKeys() {
+        return keysInUse().entrySet().stream()
+                .flatMap(keys -> keys.getValue().describeLeftOut().stream()
+                        .map(why -> "leaves out keys of the issuer " + keys.getKey() + ", and rejects their tokens: "
+                                + why))
+                .toList();
+    }
+
+    private SortedMap<String, IssuerKeys> keysInUse() {
+        SortedMap<String, IssuerKeys> keys = keysInFiles();
+        keys.putAll(remoteKeySets.fetched());
+        return keys;
+    }
+
+    private SortedMap<String, IssuerKeys> keysInFiles() {
+        SortedMap<String, IssuerKeys> keys = new TreeMap<>();
+        rules.value().issuers().forEach((name, issuer) -> {
+            if (issuer.keySource() instanceof KeySetSource.KeyFile keyFile) {
+                keys.put(name, keyFile.keys());
+            }
+        });
+        return keys;
     }
 
     /** Whether anonymous callers may use it. */
@@ -190,6 +221,14 @@ public final class AccessControl {
          * @param isInForce false if the file is invalid and older rules are in force
          */
         void fileChecked(boolean isInForce);
+
+        /**
+         * The keys of the issuers were checked.
+         *
+         * @param failing the number of issuers whose latest fetch has failed
+         * @param leftOut the number of keys that aren't used
+         */
+        default void keySetsChecked(int failing, int leftOut) {}
     }
 
     /** Resource that can be opened to anonymous callers, as it changes nothing and reveals little. */

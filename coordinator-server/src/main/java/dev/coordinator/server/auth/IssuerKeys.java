@@ -1,5 +1,6 @@
 package dev.coordinator.server.auth;
 
+import com.google.common.base.Ascii;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -7,11 +8,12 @@ import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.CurveBasedJWK;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.SignedJWT;
 import dev.coordinator.common.text.PemBlock;
 import java.security.GeneralSecurityException;
@@ -21,20 +23,35 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Public keys of a token issuer, from a JWK set or a PEM file.
  *
  * <p>The key decides which algorithms are allowed, never the token. So a public key can't be used as a shared secret,
  * and an unsigned token is never valid.
+ *
+ * <p>Each key is judged alone. If one unusable key voided a set, the keys that the issuer has withdrawn would stay valid.
  */
 final class IssuerKeys {
 
-    private static final int MAX_KEYS = 32;
+    private static final int MAX_KEYS = 256;
+
+    /** Limit of the keys that are tried for one token. It matters only if the token or the keys have no id. */
+    private static final int MAX_ATTEMPTS = 32;
+
+    private static final int MAX_REASONS_SHOWN = 5;
+    private static final int MAX_CHARACTERS_SHOWN = 160;
+    private static final Set<Curve> CURVES = Set.of(Curve.P_256, Curve.P_384, Curve.P_521);
     private static final int MIN_RSA_BITS = 2048;
     private static final String PEM_KEY = "-----BEGIN PUBLIC KEY-----";
     private static final Set<JWSAlgorithm> RSA = Set.of(
@@ -46,21 +63,44 @@ final class IssuerKeys {
             JWSAlgorithm.PS512);
 
     private final List<JWK> keys;
+    private final List<String> leftOut;
 
-    private IssuerKeys(List<JWK> keys) {
-        this.keys = List.copyOf(keys);
+    private IssuerKeys(List<Entry> entries) {
+        List<JWK> withId = new ArrayList<>();
+        List<JWK> withoutId = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        for (Entry entry : entries) {
+            try {
+                JWK key = entry.usableKey();
+                if (withId.size() + withoutId.size() >= MAX_KEYS) {
+                    throw new IllegalArgumentException("exceeds the limit of " + MAX_KEYS + " keys");
+                }
+                if (key.getKeyID() == null && withoutId.size() >= MAX_ATTEMPTS) {
+                    throw new IllegalArgumentException("exceeds the limit of " + MAX_ATTEMPTS + " keys without a kid");
+                }
+                (key.getKeyID() == null ? withoutId : withId).add(key);
+            } catch (IllegalArgumentException unusable) {
+                reasons.add(printable(entry.name()) + " " + printable(String.valueOf(unusable.getMessage())));
+            }
+        }
+        this.keys = Stream.concat(withId.stream(), withoutId.stream()).toList();
+        this.leftOut = List.copyOf(reasons);
     }
 
-    /** @throws IllegalArgumentException if the file is invalid; says why */
+    /**
+     * Parses a file of the operator. Keys that a node can't use are left out.
+     *
+     * @throws IllegalArgumentException if it has no usable key, or a private or weak one; says why
+     */
     static IssuerKeys parse(String text) {
-        List<JWK> all = text.contains("-----BEGIN ") ? pem(text) : set(text);
-        all.forEach(IssuerKeys::check);
-        List<JWK> keys = all.stream().filter(IssuerKeys::isVerificationKey).toList();
-        if (keys.isEmpty() || keys.size() > MAX_KEYS) {
-            throw new IllegalArgumentException(
-                    "must contain 1 to " + MAX_KEYS + " public RSA or EC keys for signatures, not " + keys.size());
+        List<Entry> entries = entries(text);
+        entries.forEach(entry -> entry.key().ifPresent(IssuerKeys::check));
+        IssuerKeys parsed = new IssuerKeys(forSignatures(entries));
+        if (parsed.keys.isEmpty()) {
+            throw new IllegalArgumentException("must contain a public RSA or EC key for signatures"
+                    + parsed.describeLeftOut().map(why -> ": " + why).orElse(""));
         }
-        return new IssuerKeys(keys);
+        return parsed;
     }
 
     /**
@@ -70,52 +110,118 @@ final class IssuerKeys {
      * @throws IllegalArgumentException if it is no set of keys; says why
      */
     static IssuerKeys parsePublished(String text) {
-        List<JWK> all = text.contains("-----BEGIN ") ? pem(text) : set(text);
-        return new IssuerKeys(all.stream()
-                .filter(key -> isVerificationKey(key) && !key.isPrivate() && !isWeak(key))
-                .limit(MAX_KEYS)
-                .toList());
+        return new IssuerKeys(forSignatures(entries(text)));
     }
 
-    private static boolean isWeak(JWK key) {
-        return key instanceof RSAKey && key.size() < MIN_RSA_BITS;
+    /** JWK sets of issuers may hold keys for encryption too. No token needs them, so they aren't reported. */
+    private static List<Entry> forSignatures(List<Entry> entries) {
+        return entries.stream().filter(entry -> !entry.isForEncryption()).toList();
+    }
+
+    /** An issuer chooses these texts, and they appear in the log. */
+    private static String printable(String text) {
+        return Ascii.truncate(text, MAX_CHARACTERS_SHOWN, "...")
+                .replaceAll("[^ -~]", "?")
+                .replace('"', '\'');
+    }
+
+    /**
+     * One key of a file or response.
+     *
+     * @param name its id or position
+     * @param key empty: it can't be parsed
+     * @param problem why not
+     */
+    private record Entry(String name, boolean isForEncryption, Optional<JWK> key, String problem) {
+
+        /** @throws IllegalArgumentException if a node can't verify tokens with it; says why */
+        JWK usableKey() {
+            JWK parsed = key.orElseThrow(() -> new IllegalArgumentException(problem));
+            check(parsed);
+            if (parsed instanceof CurveBasedJWK curved && !CURVES.contains(curved.getCurve())) {
+                throw new IllegalArgumentException(
+                        "has the curve " + curved.getCurve() + ", not P-256, P-384 or P-521");
+            }
+            try {
+                if (parsed instanceof RSAKey rsa) {
+                    rsa.toRSAPublicKey();
+                } else if (!(parsed instanceof ECKey)) {
+                    throw new IllegalArgumentException("is neither RSA nor EC");
+                }
+            } catch (JOSEException e) {
+                throw new IllegalArgumentException("is invalid: " + e.getMessage(), e);
+            }
+            return parsed;
+        }
+    }
+
+    private static List<Entry> entries(String text) {
+        return text.contains("-----BEGIN ") ? pem(text) : set(text);
     }
 
     /** Parses a JWK set or a single JWK. */
-    private static List<JWK> set(String text) {
+    private static List<Entry> set(String text) {
+        String notASet = "is neither a JWK set nor PEM with " + PEM_KEY;
+        Map<String, Object> json;
         try {
-            return JWKSet.parse(text).getKeys();
-        } catch (ParseException noSet) {
-            try {
-                return List.of(JWK.parse(text));
-            } catch (ParseException e) {
-                throw new IllegalArgumentException("is neither a JWK set nor PEM with " + PEM_KEY, e);
-            }
+            json = JSONObjectUtils.parse(text);
+        } catch (ParseException e) {
+            throw new IllegalArgumentException(notASet, e);
+        }
+        if (json != null && json.get("keys") instanceof List<?> members) {
+            return IntStream.range(0, members.size())
+                    .mapToObj(i -> jwk(i + 1, members.get(i)))
+                    .toList();
+        }
+        if (json == null || !json.containsKey("kty")) {
+            throw new IllegalArgumentException(notASet);
+        }
+        return List.of(jwk(1, json));
+    }
+
+    private static Entry jwk(int position, @Nullable Object member) {
+        if (!(member instanceof Map<?, ?> fields)) {
+            return new Entry("key " + position, false, Optional.empty(), "is not a JSON object");
+        }
+        String name = fields.get("kid") instanceof String id ? "key '" + id + "'" : "key " + position;
+        boolean isForEncryption = KeyUse.ENCRYPTION.identifier().equals(fields.get("use"));
+        Map<String, Object> json = new HashMap<>();
+        fields.forEach((field, value) -> json.put(String.valueOf(field), value));
+        try {
+            return new Entry(name, isForEncryption, Optional.of(JWK.parse(json)), "");
+        } catch (ParseException | RuntimeException e) { // The library throws both for invalid keys.
+            return new Entry(name, isForEncryption, Optional.empty(), "can't be read: " + e.getMessage());
         }
     }
 
     /** Returns every public key of a PEM file. */
-    private static List<JWK> pem(String text) {
-        List<JWK> keys = new ArrayList<>();
+    private static List<Entry> pem(String text) {
+        List<Entry> entries = new ArrayList<>();
         for (PemBlock block : PemBlock.all(text)) {
-            if (block.label().equals("PUBLIC KEY")) {
-                keys.add(key(block.bytes()));
-            } else if (block.label().endsWith("PUBLIC KEY")) {
-                throw new IllegalArgumentException("has a key in the older format \"" + block.label()
-                        + "\"; convert it to " + PEM_KEY + " with `openssl rsa -RSAPublicKey_in -pubout`");
+            if (block.label().endsWith("PUBLIC KEY")) {
+                String name = "key " + (entries.size() + 1);
+                try {
+                    entries.add(new Entry(name, false, Optional.of(key(block)), ""));
+                } catch (IllegalArgumentException e) {
+                    entries.add(new Entry(name, false, Optional.empty(), String.valueOf(e.getMessage())));
+                }
             }
         }
-        if (keys.isEmpty()) {
+        if (entries.isEmpty()) {
             throw new IllegalArgumentException("contains no " + PEM_KEY);
         }
-        return keys;
+        return entries;
     }
 
-    private static JWK key(byte[] bytes) {
+    private static JWK key(PemBlock block) {
+        if (!block.label().equals("PUBLIC KEY")) {
+            throw new IllegalArgumentException("is in the older format " + block.label() + "; convert it to " + PEM_KEY
+                    + " with `openssl rsa -RSAPublicKey_in -pubout`");
+        }
+        byte[] bytes = block.bytes();
         return rsa(bytes)
                 .or(() -> ec(bytes))
-                .orElseThrow(
-                        () -> new IllegalArgumentException("has a public key that is damaged, or neither RSA nor EC"));
+                .orElseThrow(() -> new IllegalArgumentException("is damaged, or neither RSA nor EC"));
     }
 
     private static Optional<JWK> rsa(byte[] bytes) {
@@ -138,16 +244,11 @@ final class IssuerKeys {
         }
     }
 
-    /** JWK sets of issuers may hold keys for other uses too; those are skipped. */
-    private static boolean isVerificationKey(JWK key) {
-        return (key instanceof RSAKey || key instanceof ECKey) && !KeyUse.ENCRYPTION.equals(key.getKeyUse());
-    }
-
     private static void check(JWK key) {
         if (key.isPrivate()) {
             throw new IllegalArgumentException("contains a private key; a node needs only the public key");
         }
-        if (isWeak(key)) {
+        if (key instanceof RSAKey && key.size() < MIN_RSA_BITS) {
             throw new IllegalArgumentException(
                     "has an RSA key of " + key.size() + " bits; at least " + MIN_RSA_BITS + " are required");
         }
@@ -157,9 +258,22 @@ final class IssuerKeys {
         return keys.size();
     }
 
-    /** Whether both have the same keys, in any order. */
+    /** The number of keys for signatures that are not used. */
+    int leftOutCount() {
+        return leftOut.size();
+    }
+
+    /** Names the first keys that are not used, each with the reason; empty: all are used. */
+    Optional<String> describeLeftOut() {
+        String shown = leftOut.stream().limit(MAX_REASONS_SHOWN).collect(Collectors.joining("; "));
+        int more = leftOut.size() - MAX_REASONS_SHOWN;
+        return leftOut.isEmpty() ? Optional.empty() : Optional.of(more > 0 ? shown + "; and " + more + " more" : shown);
+    }
+
+    /** Whether both have the same keys, in any order, and leave out the same. */
     boolean isSame(IssuerKeys other) {
-        return Set.copyOf(keys).equals(Set.copyOf(other.keys));
+        return Set.copyOf(keys).equals(Set.copyOf(other.keys))
+                && Set.copyOf(leftOut).equals(Set.copyOf(other.leftOut));
     }
 
     /** Whether a key fits the token's key id and algorithm. Needs no signature check. */
@@ -169,7 +283,10 @@ final class IssuerKeys {
 
     /** Whether one of the keys has signed the token. */
     boolean verifySignature(SignedJWT token) {
-        return keys.stream().anyMatch(key -> matchesHeader(key, token.getHeader()) && isSignedBy(key, token));
+        return keys.stream()
+                .filter(key -> matchesHeader(key, token.getHeader()))
+                .limit(MAX_ATTEMPTS)
+                .anyMatch(key -> isSignedBy(key, token));
     }
 
     private static boolean matchesHeader(JWK key, JWSHeader header) {

@@ -184,6 +184,19 @@ final class RemoteKeySet {
         if (hasChanged || hasRecovered) {
             LOG.info("event=issuer-keys-fetched issuer=\"{}\" keys={}", source.issuer(), fetched.size());
         }
+        if (hasChanged) {
+            logLeftOut(source.issuer(), fetched);
+        }
+    }
+
+    /** Warns if some keys of an issuer are not used. */
+    static void logLeftOut(String issuer, IssuerKeys keys) {
+        keys.describeLeftOut()
+                .ifPresent(why -> LOG.warn(
+                        "event=issuer-keys-left-out issuer=\"{}\" count={} why=\"{}\"",
+                        issuer,
+                        keys.leftOutCount(),
+                        why));
     }
 
     private void recordFailure(String why) {

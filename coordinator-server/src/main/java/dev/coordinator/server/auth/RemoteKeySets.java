@@ -69,6 +69,13 @@ final class RemoteKeySets {
         return all().stream().flatMap(set -> set.failure().stream()).sorted().toList();
     }
 
+    /** The keys that were fetched, by the name of their issuer. */
+    synchronized Map<String, IssuerKeys> fetched() {
+        Map<String, IssuerKeys> fetched = new HashMap<>();
+        sets.forEach((source, set) -> set.keys().ifPresent(keys -> fetched.put(source.issuer(), keys)));
+        return fetched;
+    }
+
     private synchronized Collection<RemoteKeySet> all() {
         return sets.values();
     }

@@ -17,6 +17,8 @@ public final class AccessMetrics implements AccessMeter {
     private final CounterDataPoint rejectedPeers;
     private final CounterDataPoint lostAuditLines;
     private volatile Optional<Boolean> accessFileInForce = Optional.empty();
+    private volatile int failingKeySets;
+    private volatile int leftOutKeys;
 
     AccessMetrics(MetricFactory metrics) {
         unauthenticated = metrics.counter(
@@ -45,6 +47,14 @@ public final class AccessMetrics implements AccessMeter {
                 "coordinator_access_failing",
                 "1 while the access file can't be used and the previous rules apply, else 0.",
                 () -> accessFileInForce.map(all -> all ? 0 : 1));
+        metrics.optionalGauge(
+                "coordinator_issuers_failing",
+                "Token issuers whose keys can't be fetched; the previous keys stay in use.",
+                () -> accessFileInForce.map(known -> failingKeySets));
+        metrics.optionalGauge(
+                "coordinator_issuer_keys_left_out",
+                "Keys of token issuers that the node can't use; their tokens are rejected.",
+                () -> accessFileInForce.map(known -> leftOutKeys));
     }
 
     @Override
@@ -79,6 +89,12 @@ public final class AccessMetrics implements AccessMeter {
     @Override
     public void fileChecked(boolean isInForce) {
         accessFileInForce = Optional.of(isInForce);
+    }
+
+    @Override
+    public void keySetsChecked(int failing, int leftOut) {
+        failingKeySets = failing;
+        leftOutKeys = leftOut;
     }
 
     /** Counts a lost line of the audit log. */

@@ -25,6 +25,7 @@ final class AccessNode {
     final List<String> reported = new ArrayList<>();
     final Path file;
     final ManualTime time = new ManualTime().setWallClock(NOW);
+    volatile int leftOutKeys;
     private final AccessControl control;
 
     AccessNode(Path folder, String... lines) throws ConfigurationException {
@@ -46,6 +47,11 @@ final class AccessNode {
                     @Override
                     public void fileChecked(boolean isInForce) {
                         reported.add(isInForce ? "in force" : "not in force");
+                    }
+
+                    @Override
+                    public void keySetsChecked(int failing, int leftOut) {
+                        leftOutKeys = leftOut;
                     }
                 },
                 time);

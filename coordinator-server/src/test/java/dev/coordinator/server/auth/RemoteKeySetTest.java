@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpExchange;
+import dev.coordinator.server.api.text.OutboundFindings;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure.CredentialProblem;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.tls.TestAuthority;
@@ -18,12 +19,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Key sets by URL, from an issuer on loopback. */
 final class RemoteKeySetTest {
@@ -119,12 +126,81 @@ final class RemoteKeySetTest {
         eventually(() -> assertThat(reasonFor(first)).isNotEqualTo(CredentialProblem.KEYS_UNAVAILABLE));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"kid": "x", "kty": "EC", "crv": "BP-256", "x": "AQ", "y": "AQ"}             | key 'x' can't be read
+            {"kid": "x", "kty": "EC", "crv": "P-256", "x": "AQ"}                         | key 'x' can't be read
+            {"kty": "RSA", "n": "AQ", "e": "AQAB", "use": "sig", "key_ops": ["encrypt"]} | key 1 can't be read
+            {"kid": "x", "kty": "RSA", "n": "AQ", "e": "AQAB", "x5c": ["AQ=="]}          | key 'x' can't be read
+            {"kid": "x", "kty": "RSA", "n": "AQ", "e": "AQAB"}                           | has an RSA key of 8 bits
+            {"kid": "x", "kty": "OKP", "crv": "Ed25519", "x": "AQ"}                      | has the curve Ed25519
+            {"kid": "x", "kty": "oct", "k": "AQ"}                                        | contains a private key
+            {"kid": "a\\nb", "kty": "AKP"}                                               | key 'a?b' can't be read
+            null                                                                         | key 1 is not a JSON object
+            """)
+    void unusableKeyIsReportedAndTheOthersReplaceTheWithdrawnOne(String unusable, String reason) {
+        Authentication stream = awaitKeys();
+        published = keySet(List.of(unusable, second.publicJwk()));
+
+        eventually(() -> known(node.showing(token(second))));
+
+        eventually(() -> assertThat(stream.failure()).isPresent());
+        assertThat(OutboundFindings.of("n1", List.of(), Optional.of(node.control())))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getText())
+                        .startsWith("leaves out keys of the issuer " + TestTokenIssuer.NAME)
+                        .contains(reason));
+        eventually(() -> assertThat(node.leftOutKeys).isEqualTo(1));
+    }
+
+    @Test
+    void keysAreUsedUpToALimitAndTheRestIsReported() {
+        List<String> keys = new ArrayList<>(Collections.nCopies(255, new TestTokenIssuer("other").publicJwk()));
+        keys.add(first.publicJwk());
+        keys.addAll(Collections.nCopies(7, second.publicJwk()));
+        published = keySet(keys);
+
+        awaitKeys();
+
+        assertThat(node.control().leftOutKeys())
+                .singleElement()
+                .asString()
+                .endsWith("key 'k2' exceeds the limit of 256 keys; and 2 more");
+    }
+
+    @Test
+    void unusableKeyOfAFileIsLeftOutToo() throws IOException {
+        Path file = folder.resolve("keys");
+        String damaged = "-----BEGIN PUBLIC KEY-----\nAQ==\n-----END PUBLIC KEY-----\n";
+        for (String keys : List.of(
+                keySet(List.of("{\"kty\": \"EC\"}", first.publicJwk())),
+                damaged + Files.readString(first.writePemTo(file)))) {
+            Files.writeString(file, keys);
+            node = new AccessNode(folder, rules("keys", ""));
+
+            known(node.showing(token(first)));
+            assertThat(node.control().leftOutKeys()).singleElement().asString().contains(": key 1 ");
+        }
+
+        Files.writeString(file, damaged);
+        assertInvalid(rules("keys", ""), "must contain a public RSA or EC key for signatures: key 1 is damaged");
+    }
+
+    private static String keySet(List<String> keys) {
+        return "{\"keys\": [" + String.join(", ", keys) + "]}";
+    }
+
     @Test
     void keysStayInUseWhileTheIssuerFails() {
         awaitKeys();
         status = 503;
         awaitFailure("still uses the previous ones: status 503");
         published = "<html>";
+        status = 200;
+        awaitFailure("the response is neither a JWK set nor PEM");
+        published = "{\"error\": \"try later\"}";
+        status = 500;
+        awaitFailure("status 500");
         status = 200;
         awaitFailure("the response is neither a JWK set nor PEM");
         published = "{\"jwks_uri\": \"x\"}";

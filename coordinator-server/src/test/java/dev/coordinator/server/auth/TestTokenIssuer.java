@@ -61,6 +61,11 @@ public final class TestTokenIssuer {
         }
     }
 
+    /** The public key as a member of a JSON Web Key Set. */
+    String publicJwk() {
+        return key.toPublicJWK().toJSONString();
+    }
+
     /** Writes the public key as PEM. */
     Path writePemTo(Path file) {
         return write(file, pem());

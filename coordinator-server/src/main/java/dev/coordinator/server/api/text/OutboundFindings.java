@@ -26,6 +26,9 @@ public final class OutboundFindings {
         access.ifPresent(control -> {
             control.keySetFailures()
                     .forEach(text -> found.add(access(text, "check `keys` of that issuer in the access file")));
+            control.leftOutKeys()
+                    .forEach(text -> found.add(
+                            access(text, "let the issuer sign with another key; see docs/operate/access.md")));
             control.deadGrants()
                     .forEach(text -> found.add(access("in its access file, " + text, "correct or remove the grant")));
         });
