@@ -69,6 +69,13 @@ public final class WebhookMetrics implements DeliveryMetrics {
                 WEBHOOK,
                 () -> queueStatus.get().stream()
                         .map(each -> MetricFactory.Point.of(each.webhook().value(), each.failing())));
+        metrics.labeledGauge(
+                "coordinator_webhook_files_failing",
+                "1 while a webhook's changed files can't be used and it continues with the previous ones, else 0.",
+                WEBHOOK,
+                () -> queueStatus.get().stream()
+                        .map(each -> MetricFactory.Point.of(
+                                each.webhook().value(), each.reloadFailure().isPresent())));
         for (String webhook : webhooks) {
             for (AttemptOutcome outcome : AttemptOutcome.values()) {
                 deliveries.labelValues(webhook, CheckInMetrics.label(outcome));

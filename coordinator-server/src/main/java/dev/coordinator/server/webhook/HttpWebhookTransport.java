@@ -89,9 +89,14 @@ final class HttpWebhookTransport implements WebhookTransport {
                 LOG.error(
                         "event=webhook-files-not-read webhook={} why=\"{}\"",
                         settings.name(),
-                        files.status().failure().map(Failure::why).orElse(""));
+                        reloadFailure().orElse(""));
             case UNCHANGED -> {}
         }
+    }
+
+    /** Why the changed files are not in use; empty: they are. Never blocks. */
+    Optional<String> reloadFailure() {
+        return files.status().failure().map(Failure::why);
     }
 
     /** Closes the idle connections. */

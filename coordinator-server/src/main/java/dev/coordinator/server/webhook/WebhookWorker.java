@@ -123,7 +123,7 @@ final class WebhookWorker implements AutoCloseable {
     }
 
     WebhookStatus status() {
-        return dispatcher.status();
+        return dispatcher.status().withReloadFailure(sender.reloadFailure());
     }
 
     @Override

@@ -180,9 +180,26 @@ public final class Webhooks implements AutoCloseable {
      * @param oldestNanos how long the oldest of them has waited; 0 if none waits
      * @param failing whether the latest attempt failed, and requests are paused
      * @param failure why the latest attempt delivered nothing, also if the receiver rejected it; empty: it succeeded
+     * @param reloadFailure why its changed files are not in use; empty: they are
      */
     public record WebhookStatus(
-            WebhookName webhook, int queued, long oldestNanos, boolean failing, Optional<String> failure) {}
+            WebhookName webhook,
+            int queued,
+            long oldestNanos,
+            boolean failing,
+            Optional<String> failure,
+            Optional<String> reloadFailure) {
+
+        /** Status of a webhook whose files are in use. */
+        public WebhookStatus(
+                WebhookName webhook, int queued, long oldestNanos, boolean failing, Optional<String> failure) {
+            this(webhook, queued, oldestNanos, failing, failure, Optional.empty());
+        }
+
+        WebhookStatus withReloadFailure(Optional<String> why) {
+            return new WebhookStatus(webhook, queued, oldestNanos, failing, failure, why);
+        }
+    }
 
     /** Metrics of deliveries. Called on any thread; must not block. */
     public interface DeliveryMetrics {

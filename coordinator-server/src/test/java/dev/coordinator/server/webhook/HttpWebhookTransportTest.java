@@ -97,6 +97,7 @@ final class HttpWebhookTransportTest {
             send(sender);
 
             assertThat(receiver.requests()).extracting(Receiver.Request::keys).containsExactly(keyId(NEW), keyId(NEW));
+            assertThat(sender.reloadFailure().orElseThrow()).contains(file + " must contain whsec_");
         }
     }
 

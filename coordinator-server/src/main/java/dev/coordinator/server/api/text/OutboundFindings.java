@@ -17,11 +17,12 @@ public final class OutboundFindings {
 
     private OutboundFindings() {}
 
-    /** Returns the findings of this node. Only the leader has any about webhooks. */
+    /** Returns the findings of this node. Only the leader has any about deliveries. */
     public static List<Finding> of(String node, List<WebhookStatus> webhooks, Optional<AccessControl> access) {
         List<Finding.Builder> found = new ArrayList<>();
         for (WebhookStatus webhook : webhooks) {
             webhook.failure().ifPresent(why -> found.add(webhook(webhook, why)));
+            webhook.reloadFailure().ifPresent(why -> found.add(webhookFiles(why)));
         }
         access.ifPresent(control -> {
             control.keySetFailures()
@@ -45,6 +46,14 @@ public final class OutboundFindings {
                 .setText("can't deliver to the webhook " + webhook.webhook() + ": " + why
                         + (dropsEvents ? "; events were dropped" : "; waiting events: " + webhook.queued()))
                 .setRemedy("check the receiver, and the webhook's settings; see docs/guide/webhooks.md");
+    }
+
+    private static Finding.Builder webhookFiles(String why) {
+        return Finding.newBuilder()
+                .setCheck("webhooks")
+                .setSeverity(Severity.SEVERITY_WARNING)
+                .setText("could not load the changed files of a webhook and still uses the previous ones: " + why)
+                .setRemedy("fix the file; it is read again every second");
     }
 
     private static Finding.Builder access(String text, String remedy) {

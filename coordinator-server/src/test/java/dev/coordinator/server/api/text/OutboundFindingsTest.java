@@ -28,6 +28,22 @@ final class OutboundFindingsTest {
                         "SEVERITY_PROBLEM can't deliver to the webhook rejecting: status 400; events were dropped");
     }
 
+    @Test
+    void filesThatWereNotReloadedAreAWarning() {
+        WebhookStatus status = new WebhookStatus(
+                new WebhookName("pager"),
+                0,
+                0,
+                false,
+                Optional.empty(),
+                Optional.of("webhook pager: s does not exist"));
+
+        assertThat(OutboundFindings.of("n1", List.of(status), Optional.empty()))
+                .extracting(finding -> finding.getSeverity() + " " + finding.getText())
+                .containsExactly("SEVERITY_WARNING could not load the changed files of a webhook and still uses the"
+                        + " previous ones: webhook pager: s does not exist");
+    }
+
     private static WebhookStatus status(String name, int queued, int seconds, Optional<String> failure) {
         return new WebhookStatus(
                 new WebhookName(name), queued, Duration.ofSeconds(seconds).toNanos(), false, failure);
