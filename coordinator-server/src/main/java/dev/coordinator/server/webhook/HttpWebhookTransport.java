@@ -16,6 +16,8 @@ import dev.coordinator.server.webhook.WebhookSigner.WebhookSecret;
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
 import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.time.Time;
+import io.netty.handler.codec.DateFormatter;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -44,6 +47,7 @@ final class HttpWebhookTransport implements WebhookTransport {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpWebhookTransport.class);
     private static final Duration MAX_RETRY_AFTER = Duration.ofNanos(Backoff.MAX_RETRY_AFTER_NANOS);
+    private static final Pattern SECONDS = Pattern.compile("[0-9]+");
 
     /** A longer response closes the connection; only the status matters. */
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
@@ -171,21 +175,27 @@ final class HttpWebhookTransport implements WebhookTransport {
         headers.put("coordinator-webhook-keys", now.webhookSigner().keyIds());
         CompletableFuture<?> unused = now.client()
                 .post(headers, message.body(), MAX_RESPONSE_BYTES)
-                .thenApply(HttpWebhookTransport::result)
+                .thenApply(this::result)
                 .exceptionally(failure -> DeliveryResult.noResponse(OutboundFailures.describe(failure)))
                 .thenAccept(callback);
     }
 
-    private static DeliveryResult result(OutboundResponse response) {
+    private DeliveryResult result(OutboundResponse response) {
         return DeliveryResult.ofStatus(
-                response.status(),
-                response.retryAfter().map(HttpWebhookTransport::seconds).orElse(Duration.ZERO));
+                response.status(), response.retryAfter().map(this::retryDelay).orElse(Duration.ZERO));
     }
 
-    /** A date, or a value that is not understood, requests no delay. */
-    private static Duration seconds(String text) {
-        boolean number = !text.isEmpty() && text.length() <= 9 && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        Duration asked = number ? Duration.ofSeconds(Long.parseLong(text)) : Duration.ZERO;
+    /** Reads seconds or a date. A date in the past, or a value that is not understood, requests no delay. */
+    private Duration retryDelay(String text) {
+        if (SECONDS.matcher(text).matches()) {
+            return Duration.ofSeconds(new BigInteger(text)
+                    .min(BigInteger.valueOf(MAX_RETRY_AFTER.toSeconds()))
+                    .longValue());
+        }
+        Duration asked = Optional.ofNullable(DateFormatter.parseHttpDate(text))
+                .map(date -> Duration.between(time.instant(), date.toInstant()))
+                .filter(delay -> !delay.isNegative())
+                .orElse(Duration.ZERO);
         return asked.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : asked;
     }
 }

@@ -191,6 +191,19 @@ final class HttpWebhookTransportTest {
         assertThat(asked("999999999")).isEqualTo(Duration.ofMinutes(5));
         assertThat(asked("soon")).isEqualTo(Duration.ZERO);
         assertThat(asked("-1")).isEqualTo(Duration.ZERO);
+        assertThat(asked("9".repeat(30))).isEqualTo(Duration.ofMinutes(5));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Tue, 14 Nov 2023 22:14:20 GMT   | 59877
+            Tuesday, 14-Nov-23 22:14:20 GMT | 59877
+            Tue Nov 14 22:14:20 2023        | 59877
+            Tue, 14 Nov 2023 22:13:00 GMT   | 0
+            Fri, 31 Dec 9999 23:59:59 GMT   | 300000
+            """)
+    void retryAfterHeaderMayBeADate(String date, long millis) throws Exception {
+        assertThat(asked(date)).isEqualTo(Duration.ofMillis(millis));
     }
 
     @Test
