@@ -10,11 +10,15 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.common.text.SpellingSuggestion;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -145,8 +149,8 @@ public final class Coordctl {
     static final class RootCommand extends CommandGroup {}
 
     /**
-     * Logging configuration that discards everything: coordctl reports the errors of gRPC and Netty in its own
-     * messages.
+     * Logging configuration that discards everything but the warnings about TLS files: coordctl reports the errors of
+     * gRPC and Netty in its own messages.
      *
      * <p>Java instantiates this class when something is logged for the first time. Configuring the loggers at the start
      * instead would need a tenth of a command's run time.
@@ -155,8 +159,17 @@ public final class Coordctl {
 
         private static final String CONFIGURATION = "java.util.logging.config.class";
 
-        /** Installs no handler. */
-        public SilentLogging() {}
+        private static final String SETTINGS = """
+                dev.coordinator.client.tls.level=WARNING
+                dev.coordinator.client.tls.handlers=java.util.logging.ConsoleHandler
+                java.util.logging.SimpleFormatter.format=Warning: %5$s%n
+                """;
+
+        /** Installs a handler for these warnings, and no other. */
+        public SilentLogging() throws IOException {
+            LogManager.getLogManager()
+                    .readConfiguration(new ByteArrayInputStream(SETTINGS.getBytes(StandardCharsets.ISO_8859_1)));
+        }
 
         static void configure() {
             System.setProperty(CONFIGURATION, SilentLogging.class.getName());

@@ -58,6 +58,10 @@ public final class ErrorReporter {
                     "Nothing was changed: only the leader of the cluster can do this, and it could not be reached.");
             printAttempts(failure.attempts());
             context.printDiagnostic("'coordctl status' shows which node is the leader. Then try again.");
+        } else if (!failure.attempts().isEmpty() && failure.attempts().stream().allMatch(FailedAttempt::isTlsFailure)) {
+            context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
+            printAttempts(failure.attempts());
+            context.printDiagnostic("Check --ca, --cert and --key, and the endpoints; see docs/operate/tls.md.");
         } else {
             context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
             printAttempts(failure.attempts());

@@ -83,6 +83,11 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         return code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
     }
 
+    /** Whether the node is running, but TLS has failed. */
+    public boolean isTlsFailure() {
+        return TlsErrorMessages.of(failure).isPresent();
+    }
+
     boolean hasNoLeader() {
         return NO_LEADER.equals(ErrorDetails.of(failure).reason());
     }

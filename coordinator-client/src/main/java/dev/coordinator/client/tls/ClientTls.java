@@ -30,7 +30,7 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
     /**
      * Client certificate with its key.
      *
-     * @param certificate PEM file with the certificate, followed by the intermediate certificates
+     * @param certificate PEM file with the certificate and its intermediate certificates, in any order
      * @param key PEM file with the key in PKCS#8, PKCS#1 or SEC1, not encrypted
      */
     public record Own(Path certificate, Path key) {}

@@ -1,6 +1,8 @@
 package dev.coordinator.client.tls;
 
 import dev.coordinator.client.tls.PemFileContents.PemCertificates;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -9,27 +11,40 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.EdECKey;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Key manager for a single client certificate. Presents it to every server that supports its type of key and trusts one
- * of its issuers.
+ * of its issuers. Logs why a server can't use it, because the server sees only a client without a certificate.
  *
  * <p>Replaces the JDK's key manager, which requires a key store: that would encrypt the key with a password from the
  * same memory and decrypt it again, 10000 rounds each, which takes a fifth of the run time of a coordctl command.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
 
+    private static final Logger LOG = System.getLogger(SingleKeyManager.class.getName());
     private static final String ALIAS = "own";
+    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_USE = "2.5.29.37.0";
 
     private final KeyAndChain identity;
+    private final Set<String> loggedProblems = ConcurrentHashMap.newKeySet();
 
     SingleKeyManager(KeyAndChain identity) {
         this.identity = identity;
@@ -38,7 +53,63 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return choose(keyTypes, issuers, engine == null ? null : engine.getHandshakeSession());
+    }
+
+    private @Nullable String choose(String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLSession handshake) {
+        if (handshake instanceof ExtendedSSLSession server) {
+            findProblem(List.of(server.getPeerSupportedSignatureAlgorithms()), issuers)
+                    .filter(loggedProblems::add)
+                    .ifPresent(why -> LOG.log(
+                            Level.WARNING,
+                            "The node can''t use the client certificate of {0}: {1}",
+                            identity.chain().get(0).getSubjectX500Principal().getName(),
+                            why));
+        }
         return Arrays.asList(keyTypes).contains(identity.key().getAlgorithm()) && isTrustedBy(issuers) ? ALIAS : null;
+    }
+
+    /**
+     * Why a server can't use the certificate, as far as its request shows.
+     *
+     * @param signatures that the server accepts. The types of keys don't tell: they lack the curve, and Java 17 asks for
+     *     one after the other
+     */
+    private Optional<String> findProblem(List<String> signatures, Principal @Nullable [] issuers) {
+        if (identity.key() instanceof EdECKey key
+                && lacks(signatures, key.getParams().getName())) {
+            return Optional.of(unacceptedKey(key.getParams().getName()));
+        }
+        if (identity.key() instanceof ECKey key) {
+            int bits = key.getParams().getOrder().bitLength();
+            if (lacks(signatures, "SHA" + Math.min(bits, 512) + "withECDSA")) {
+                return Optional.of(unacceptedKey("P-" + bits));
+            }
+        }
+        if (!isTrustedBy(issuers)) {
+            return Optional.of("the node doesn't trust its issuer "
+                    + identity.chain().get(0).getIssuerX500Principal().getName()
+                    + ". Append any intermediate certificates to its file, or add the authority to api.tls.client_ca");
+        }
+        return isForClients() ? Optional.empty() : Optional.of("its extended key usage excludes TLS clients");
+    }
+
+    private static boolean lacks(List<String> signatures, String signature) {
+        return !signatures.isEmpty() && signatures.stream().noneMatch(signature::equalsIgnoreCase);
+    }
+
+    private static String unacceptedKey(String type) {
+        return "the node doesn't accept its type of key, " + type
+                + ". Use an RSA, P-256 or P-384 key, or let the node use the JDK's TLS; see docs/operate/tls.md";
+    }
+
+    private boolean isForClients() {
+        try {
+            List<String> uses = identity.chain().get(0).getExtendedKeyUsage();
+            return uses == null || uses.contains(CLIENT_AUTH) || uses.contains(ANY_USE);
+        } catch (CertificateParsingException unreadable) {
+            return false;
+        }
     }
 
     /** A server that names no issuers accepts any. */
@@ -55,7 +126,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return chooseEngineClientAlias(keyTypes, issuers, null);
+        return choose(keyTypes, issuers, socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null);
     }
 
     @Override
@@ -94,15 +165,29 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
      */
     record KeyAndChain(List<X509Certificate> chain, PrivateKey key) {
 
+        /** The certificate of the key may be anywhere in the file. */
         static KeyAndChain read(ClientTls.Own own, String certificate, String key) {
-            List<X509Certificate> chain = PemCertificates.read(own.certificate(), certificate);
-            PublicKey publicKey = chain.get(0).getPublicKey();
+            List<X509Certificate> chain = new ArrayList<>(PemCertificates.read(own.certificate(), certificate));
+            List<IllegalArgumentException> failures = new ArrayList<>();
+            for (int i = 0; i < chain.size(); i++) {
+                try {
+                    PrivateKey pair = keyOf(own, key, chain.get(i).getPublicKey());
+                    chain.add(0, chain.remove(i));
+                    return new KeyAndChain(List.copyOf(chain), pair);
+                } catch (IllegalArgumentException ofAnother) {
+                    failures.add(ofAnother);
+                }
+            }
+            throw failures.get(0);
+        }
+
+        private static PrivateKey keyOf(ClientTls.Own own, String key, PublicKey publicKey) {
             byte[] encoded = encoded(own, key, publicKey);
             try {
                 PrivateKey pair = KeyFactory.getInstance(publicKey.getAlgorithm())
                         .generatePrivate(new PKCS8EncodedKeySpec(encoded));
                 if (isKeyPair(pair, publicKey)) {
-                    return new KeyAndChain(chain, pair);
+                    return pair;
                 }
             } catch (GeneralSecurityException | IllegalArgumentException ofAnotherKind) {
                 throw mismatch(own, ofAnotherKind);

@@ -30,7 +30,10 @@ public final class TlsErrorMessages {
             "certificate_required", "requires a client certificate, and received none",
             // Java sends this alert if it received none.
             "bad_certificate", "requires a client certificate that is issued by an authority it trusts",
-            "certificate_unknown", "rejects the client certificate: its issuer is not trusted",
+            // Nodes send this alert for several reasons.
+            "certificate_unknown",
+                    "rejects the client certificate: it has expired, is not valid yet, is not for clients, or its issuer"
+                            + " is not trusted; the node logs which",
             "unknown_ca", "rejects the client certificate: its issuer is not trusted",
             "certificate_expired", "rejects the client certificate: it has expired",
             "protocol_version", "doesn't support TLS 1.3",

@@ -50,13 +50,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,12 +204,89 @@ final class ApiTlsTest {
         new TestAuthority("An authority").node("alice").writeTo(folder, "mallory"); // Signed by another key.
 
         assertThat(connectionError(node, "localhost", credentialsOf("mallory")).orElseThrow())
-                // The alert of the JDK, or that of BoringSSL.
-                .isIn(
-                        "rejects the client certificate: its issuer is not trusted",
-                        "requires a client certificate that is issued by an authority it trusts");
+                .containsPattern("its issuer is not trusted|issued by an authority it trusts");
         assertThat(status(node, "localhost", trusting("ca.crt")).getNodeId()).isEqualTo("n1");
         assertThat(status(node, "localhost", credentialsOf("alice")).getNodeId())
+                .isEqualTo("n1");
+    }
+
+    @Test
+    void clientLogsWhyANodeCannotUseItsCertificate() throws Exception {
+        TestNode node = node(ClientAuth.REQUIRED);
+        authority.leaf("edwards").ed25519().writeTo(folder, "edwards");
+        authority.leaf("large").p521().writeTo(folder, "large");
+        authority.leaf("server").onlyFor(KeyPurposeId.id_kp_serverAuth).writeTo(folder, "server");
+        new TestAuthority("Middle").leaf("stranger").writeTo(folder, "stranger");
+        List<String> warnings = recordWarningsOfClients();
+
+        status(node, "localhost", credentialsOf("alice"));
+        for (String name : List.of("edwards", "large", "server", "stranger")) {
+            assertThat(catchThrowable(() -> status(node, "localhost", credentialsOf(name))))
+                    .isNotNull();
+        }
+
+        assertThat(warnings)
+                .map(warning -> warning.replaceFirst("\\. .*", ""))
+                .containsExactly(
+                        "The node can't use the client certificate of CN=edwards: the node doesn't accept its type of key, Ed25519",
+                        "The node can't use the client certificate of CN=large: the node doesn't accept its type of key, P-521",
+                        "The node can't use the client certificate of CN=server: its extended key usage excludes TLS clients",
+                        "The node can't use the client certificate of CN=stranger: the node doesn't trust its issuer CN=Middle");
+    }
+
+    @Test
+    void nodeWithTheTlsOfTheJdkAcceptsOtherKeysWithoutAWarning() throws Exception {
+        authority.node("n1").ed25519().writeTo(folder, "n1");
+        TestNode node = node(ClientAuth.REQUIRED);
+        authority.leaf("edwards").ed25519().writeTo(folder, "edwards");
+        authority.leaf("large").p521().writeTo(folder, "large");
+        List<String> warnings = recordWarningsOfClients();
+
+        status(node, "localhost", credentialsOf("edwards"));
+        status(node, "localhost", credentialsOf("large"));
+
+        assertThat(warnings).isEmpty();
+    }
+
+    private List<String> recordWarningsOfClients() {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(ClientTls.class.getPackageName());
+        Handler handler = new StreamHandler() {
+            @Override
+            public synchronized void publish(LogRecord logged) {
+                warnings.add(getFormatter().formatMessage(logged));
+            }
+        };
+        logger.addHandler(handler);
+        opened.add(() -> logger.removeHandler(handler));
+        return warnings;
+    }
+
+    @Test
+    void expiryOfAClientCertificateIsNamedInTheError() throws Exception {
+        authority
+                .leaf("old")
+                .valid(TestAuthority.VALID_FROM, TestAuthority.VALID_FROM.plusSeconds(60))
+                .writeTo(folder, "old");
+
+        assertThat(connectionError(node(ClientAuth.REQUIRED), "localhost", credentialsOf("old"))
+                        .orElseThrow())
+                .startsWith("rejects the client certificate: it has expired");
+    }
+
+    @Test
+    void chainOfAClientMayBeInAnyOrder() throws Exception {
+        TestAuthority middle = new TestAuthority("Middle");
+        middle.leaf("bob").writeTo(folder, "bob");
+        Path file = folder.resolve("bob.crt");
+        Files.writeString(
+                file,
+                Files.readString(folder.resolve("ca.crt"))
+                        + middle.certifiedBy(authority, TestAuthority.VALID_FROM, TestAuthority.VALID_TO)
+                        + Files.readString(file));
+
+        assertThat(status(node(ClientAuth.REQUIRED), "localhost", credentialsOf("bob"))
+                        .getNodeId())
                 .isEqualTo("n1");
     }
 

@@ -119,12 +119,17 @@ public final class TestAuthority {
             return this;
         }
 
-        Leaf ed25519() {
+        public Leaf p521() {
+            own = newKeys("P-521");
+            return this;
+        }
+
+        public Leaf ed25519() {
             own = newKeys("Ed25519");
             return this;
         }
 
-        Leaf onlyFor(KeyPurposeId use) {
+        public Leaf onlyFor(KeyPurposeId use) {
             uses = new KeyPurposeId[] {use};
             return this;
         }
@@ -187,8 +192,10 @@ public final class TestAuthority {
 
     private static KeyPair newKeys(String algorithm) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-            if (algorithm.equals("EC")) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm.equals("P-521") ? "EC" : algorithm);
+            if (algorithm.equals("P-521")) {
+                generator.initialize(new ECGenParameterSpec("secp521r1"));
+            } else if (algorithm.equals("EC")) {
                 generator.initialize(new ECGenParameterSpec("secp256r1"));
             } else if (algorithm.equals("RSA")) {
                 generator.initialize(2048);
