@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -91,12 +92,12 @@ final class ConfigurationFolder {
     }
 
     /** Reads a configuration as the node would, without replacing the present one. */
-    NodeConfiguration load(ConfigurationText text) throws IOException {
+    NodeConfiguration load(ConfigurationText text, Map<String, String> environment) throws IOException {
         createFolder(folder);
         Path draft = configFile.resolveSibling(configFile.getFileName() + ".new");
         try {
             DurableFiles.writeAtomically(draft, text.yaml().getBytes(StandardCharsets.UTF_8), "rw-------");
-            return ConfigurationLoader.load(draft, System.getenv(), List.of());
+            return ConfigurationLoader.load(draft, environment, List.of());
         } finally {
             Files.deleteIfExists(draft);
         }

@@ -178,9 +178,9 @@ final class ConfigureCommand implements Callable<Integer> {
         setNode(text, directory, ids.get(0), nodes);
         given.ifPresent(folder -> setTls(text, folder));
         Optional.ofNullable(access).ifPresent(source -> setAccess(text, source.toAbsolutePath()));
-        NodeConfiguration draft = files.load(text);
+        NodeConfiguration draft = files.load(text, ServerCommand.environmentOf(spec));
         text.set("cluster.id", clusterIdOfRunningNodes(draft, requireFiles(draft), ids));
-        NodeConfiguration loaded = files.load(text);
+        NodeConfiguration loaded = files.load(text, ServerCommand.environmentOf(spec));
         PrintWriter out = spec.commandLine().getOut();
         boolean isNew = createData(loaded, out);
 

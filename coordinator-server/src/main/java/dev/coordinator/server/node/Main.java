@@ -7,6 +7,7 @@ import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.util.Map;
 import picocli.CommandLine;
 
 /** {@code coordinator-server}: one node of a cluster. */
@@ -20,15 +21,16 @@ public final class Main {
 
     /** Runs a command and returns the exit status. */
     static int run(String... args) {
-        return commandLine(Time.system()).execute(args);
+        return commandLine(Time.system(), System.getenv()).execute(args);
     }
 
     /** All commands, with the handling of their errors. */
-    static CommandLine commandLine(Time time) {
-        return new CommandLine(new ServerCommand(time)).setExecutionExceptionHandler((failed, line, parsed) -> {
-            line.getErr().println("coordinator-server: " + sentence(failed));
-            return statusOf(failed);
-        });
+    static CommandLine commandLine(Time time, Map<String, String> environment) {
+        return new CommandLine(new ServerCommand(time, environment))
+                .setExecutionExceptionHandler((failed, line, parsed) -> {
+                    line.getErr().println("coordinator-server: " + sentence(failed));
+                    return statusOf(failed);
+                });
     }
 
     /** The message of a {@link FileSystemException} is only the file name. */

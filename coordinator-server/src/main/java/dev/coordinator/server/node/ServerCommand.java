@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -66,19 +67,26 @@ public final class ServerCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     private final Time time;
+    private final Map<String, String> environment;
 
     /** For the writer of the manual pages, which finds this class by its name. */
     public ServerCommand() {
-        this(Time.system());
+        this(Time.system(), System.getenv());
     }
 
-    ServerCommand(Time time) {
+    ServerCommand(Time time, Map<String, String> environment) {
         this.time = time;
+        this.environment = environment;
     }
 
     /** Returns the time for a subcommand, which has no constructor parameters because picocli creates it. */
     static Time timeOf(CommandLine.Model.CommandSpec subcommand) {
         return ((ServerCommand) subcommand.root().userObject()).time;
+    }
+
+    /** Returns the variables of the environment for a subcommand. */
+    static Map<String, String> environmentOf(CommandLine.Model.CommandSpec subcommand) {
+        return ((ServerCommand) subcommand.root().userObject()).environment;
     }
 
     @Override
@@ -87,7 +95,7 @@ public final class ServerCommand implements Callable<Integer> {
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
         return new NodeRunner(loaded, DefaultLease.NONE, time)
-                .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(System.getenv(), time), () -> {});
+                .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(environment, time), () -> {});
     }
 
     /** Version of this release, from the jar's manifest. */
@@ -126,7 +134,7 @@ public final class ServerCommand implements Callable<Integer> {
                         spec.commandLine(),
                         "Missing option: --config FILE. For a trial, `coordinator-server dev` needs no configuration.");
             }
-            return ConfigurationLoader.load(file, System.getenv(), sets);
+            return ConfigurationLoader.load(file, environmentOf(spec), sets);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 
 /**
  * Exit status and output of a server command that ended. It ran in this process, which is quicker than a new one. The
@@ -24,7 +25,7 @@ public record CommandRun(int status, String out, String err) {
     static CommandRun of(Time time, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = Main.commandLine(time)
+        int status = Main.commandLine(time, Map.of())
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);
