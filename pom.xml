@@ -579,6 +579,9 @@
                   <excludes>
                     <exclude>dev.coordinator.*.internal</exclude>
                     <exclude>dev.coordinator.*.shaded</exclude>
+                    <!-- Public in 1.0.0 only as members of an interface that applications can't see. -->
+                    <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
+                    <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
                   </excludes>
                   <onlyModified>true</onlyModified>
                   <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
@@ -1048,6 +1051,7 @@
     <profile><id>model</id><properties><run>model</run><long.skip>false</long.skip></properties></profile>
     <profile><id>peers</id><properties><run>peers</run><long.skip>false</long.skip></properties></profile>
     <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>screenshots</id><properties><run>screenshots</run><long.skip>false</long.skip></properties></profile>
     <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip></properties></profile>
     <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip></properties></profile>
     <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip></properties></profile>

@@ -19,7 +19,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most tests wait for nodes and leases. -->
     <forks>2</forks>
-    <skipTests>false</skipTests>
   </properties>
 
   <dependencies>

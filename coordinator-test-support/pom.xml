@@ -45,15 +45,11 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
         <executions>
           <execution>
             <id>test-helpers</id>
             <phase>package</phase>
             <configuration>
-              <skipIfEmpty>false</skipIfEmpty>
               <includes combine.children="append">
                 <include>META-INF/services/*</include>
               </includes>
