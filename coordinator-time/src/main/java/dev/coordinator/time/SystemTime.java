@@ -87,7 +87,7 @@ final class SystemTime implements Time {
         private static final Duration MAX_IDLE = Duration.ofMinutes(1);
 
         static final ScheduledThreadPoolExecutor THREAD = scheduler(task -> {
-            Thread thread = new Thread(task, "coordinator-timer");
+            Thread thread = new Thread(task, "coordinator-delays");
             thread.setDaemon(true);
             return thread;
         });

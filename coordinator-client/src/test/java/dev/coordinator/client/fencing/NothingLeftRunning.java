@@ -15,7 +15,7 @@ final class NothingLeftRunning implements BeforeAllCallback, AfterAllCallback {
     private static final List<String> OURS = List.of("HTTP-Dispatcher", "fencing-", "coordinator-", "MVStore", "H2 ");
 
     /** Threads of the whole process, which end only after they were idle for some time. */
-    private static final List<String> SHARED = List.of("coordinator-log", "coordinator-timer");
+    private static final List<String> SHARED = List.of("coordinator-log", "coordinator-delays");
 
     private Set<Thread> earlier = Set.of();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.TlsHandshakes;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -152,6 +153,7 @@ final class TlsHandshakesTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void clientsThatNeverFinishDoNotBlockOthers() throws Exception {
         SSLEngine engine = client.createSSLEngine();
         engine.setUseClientMode(true);
@@ -172,6 +174,7 @@ final class TlsHandshakesTest {
     }
 
     @Test
+    @FullTier("waits for a timer of Netty's event loop")
     void clientsThatCloseAtOnceLeaveNoHandshakeInProgress() throws Exception {
         for (int i = 0; i < 60; i++) {
             try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
