@@ -21,11 +21,21 @@ final class AgentErrors {
 
     /** The request was sent, but the connection to the node was lost. */
     static Status outcomeUnknown() {
+        return outcomeUnknown("the connection to the node was lost");
+    }
+
+    /** The request was sent, but the node ended the stream with this status. */
+    static Status outcomeUnknown(Status ofStream) {
+        return outcomeUnknown("the node ended the agent's stream ("
+                + io.grpc.Status.fromCodeValue(ofStream.getCode()).getCode() + ": " + ofStream.getMessage() + ")");
+    }
+
+    private static Status outcomeUnknown(String cause) {
         return status(
                 Code.UNAVAILABLE,
                 "OUTCOME_UNKNOWN",
-                "the connection to the node was lost, and the request may still be applied: retry with a higher seq,"
-                        + " which makes this one harmless",
+                cause
+                        + ", and the request may still be applied: retry with a higher seq, which makes this one harmless",
                 0);
     }
 

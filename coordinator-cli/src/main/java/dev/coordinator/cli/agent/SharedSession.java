@@ -103,6 +103,7 @@ final class SharedSession {
         private final Channel channel;
         private final StreamObserver<SessionRequest> requests;
         private final Map<Long, PendingRequest> sent = new HashMap<>();
+        private boolean hasResponded;
         private boolean ended;
         private long silentSinceNanos;
 
@@ -159,6 +160,7 @@ final class SharedSession {
                 return;
             }
             unanswered--;
+            hasResponded = true;
             silentSinceNanos = timer.time().nanoTime();
             upstream.recordResponse(channel, response.getError().getCode() != Code.UNAVAILABLE_VALUE);
             pending.complete(response);
@@ -191,7 +193,17 @@ final class SharedSession {
             unanswered -= sent.size();
             List<PendingRequest> lost = List.copyOf(sent.values());
             sent.clear();
-            lost.forEach(pending -> pending.fail(why));
+            lost.forEach(pending -> pending.fail(errorOf(pending, why)));
+        }
+
+        /**
+         * The status of a stream doesn't tell whether a request was applied before the stream ended. It is passed on only
+         * while the node may have rejected the stream itself, so that callers see a wrong token, and never for a write of
+         * checkpoints.
+         */
+        private Status errorOf(PendingRequest pending, Status why) {
+            boolean mayBeApplied = hasResponded || pending.request.getCheckIn().hasCheckpointWrite();
+            return mayBeApplied && why.getCode() != Code.UNAVAILABLE_VALUE ? AgentErrors.outcomeUnknown(why) : why;
         }
 
         /**

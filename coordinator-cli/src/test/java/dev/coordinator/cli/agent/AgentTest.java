@@ -54,6 +54,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The agent between programs of its host and fake nodes. */
 final class AgentTest {
@@ -183,6 +185,40 @@ final class AgentTest {
 
         assertThat(lease().checkIn(FakeCluster.checkIn("a", 2)).getSeq()).isEqualTo(2);
         assertThat(other.sessionRequests).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAUTHENTICATED", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "INVALID_ARGUMENT"})
+    void aRequestOnAStreamThatHasServedIsNotRejectedWithTheStream(io.grpc.Status.Code code) throws Exception {
+        FakeCluster cluster = opened(new FakeCluster((request, down) -> {
+            if (request.getCheckIn().getSeq() == 1) {
+                down.onNext(FakeCluster.standby(request));
+            } else {
+                down.onError(code.toStatus().asRuntimeException());
+            }
+        }));
+        agent(cluster.node.address());
+        lease().checkIn(FakeCluster.checkIn("a", 1));
+
+        assertThatThrownBy(() -> lease().checkIn(FakeCluster.checkIn("a", 2).toBuilder()
+                        .setRelease(true)
+                        .build()))
+                .hasMessageContaining(code.name())
+                .satisfies(
+                        failure -> assertThat(ErrorDetails.of(failure).reason()).isEqualTo("OUTCOME_UNKNOWN"));
+    }
+
+    @Test
+    void aWriteIsNotRejectedWithItsStreamEvenIfItIsTheFirstRequest() throws Exception {
+        FakeCluster cluster = opened(
+                new FakeCluster((request, down) -> down.onError(io.grpc.Status.UNAUTHENTICATED.asRuntimeException())));
+        agent(cluster.node.address());
+
+        assertThatThrownBy(() -> lease().checkIn(FakeCluster.checkIn("a", 1).toBuilder()
+                        .setCheckpointWrite(CheckpointWrite.newBuilder().setEpoch(7))
+                        .build()))
+                .satisfies(
+                        failure -> assertThat(ErrorDetails.of(failure).reason()).isEqualTo("OUTCOME_UNKNOWN"));
     }
 
     @Test
