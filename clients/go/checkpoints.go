@@ -98,6 +98,14 @@ func tooLarge(limit, size int, unit string) *CheckpointError {
 	return &CheckpointError{"TOO_LARGE", fmt.Sprintf("checkpoints may have at most %d %s, would have %d", limit, unit, size)}
 }
 
+// rejection returns the error of a write whose latest attempt was rejected. An earlier one may have been applied.
+func rejection(err *CheckpointError, mayBeApplied bool) *CheckpointError {
+	if mayBeApplied {
+		return &CheckpointError{"OUTCOME_UNKNOWN", "a repetition of the write has failed with " + err.Error()}
+	}
+	return err
+}
+
 func nodeTooOld() *CheckpointError {
 	return &CheckpointError{"NODE_TOO_OLD", "the node runs a release without checkpoints"}
 }
@@ -144,7 +152,7 @@ func (q *checkpointQueue) attachTo(body map[string]any) {
 }
 
 // answered applies the response to the latest check-in, in which the instance holds this epoch.
-func (q *checkpointQueue) answered(epoch uint64, outcome, message string) {
+func (q *checkpointQueue) answered(epoch uint64, outcome, message string, hasCheckpoints bool) {
 	q.renewsFirst = false
 	if len(q.writes) == 0 || q.writes[0].attempts == 0 {
 		return
@@ -152,11 +160,16 @@ func (q *checkpointQueue) answered(epoch uint64, outcome, message string) {
 	switch first := q.writes[0]; outcome {
 	case "CONFIRMED":
 		q.endFirst(nil)
-	case "INVALID", "TOO_LARGE", "CLUSTER_FULL", "UPGRADE_NOT_FINALIZED":
+	case "INVALID":
 		q.endFirst(&CheckpointError{outcome, message})
+	case "TOO_LARGE", "CLUSTER_FULL", "UPGRADE_NOT_FINALIZED":
+		// A write that was applied is accepted again in its epoch, unless an operator has changed the checkpoints since.
+		// The response contains them in that case.
+		mayBeApplied := first.attempts > 1 && (hasCheckpoints || epoch != first.Epoch)
+		q.endFirst(rejection(&CheckpointError{outcome, message}, mayBeApplied))
 	case "", "NOT_HOLDER":
 		if outcome == "" && epoch == first.Epoch {
-			q.endFirst(nodeTooOld())
+			q.endFirst(rejection(nodeTooOld(), first.attempts > 1))
 		} else {
 			q.endFirst(first.tooLate(first.attempts > 1))
 		}
@@ -171,11 +184,9 @@ func (q *checkpointQueue) rejected(message string) {
 	switch {
 	case len(q.writes) == 0:
 	case strings.Contains(message, "checkpointWrite: unknown field"):
-		q.endFirst(nodeTooOld())
-	case q.writes[0].attempts > 1:
-		q.endFirst(&CheckpointError{"OUTCOME_UNKNOWN", message})
+		q.endFirst(rejection(nodeTooOld(), q.writes[0].attempts > 1))
 	default:
-		q.endFirst(&CheckpointError{"REJECTED", message})
+		q.endFirst(rejection(&CheckpointError{"REJECTED", message}, q.writes[0].attempts > 1))
 	}
 }
 

@@ -282,6 +282,11 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		m.repeat(now, true)
 		return
 	}
+	if status == 400 && r.body["checkpointWrite"] != nil && strings.Contains(string(body), `"STALE_SEQUENCE"`) {
+		// A proxy may have sent the request twice, and the first copy was applied.
+		m.retry(now, fmt.Sprintf("%d: %s", status, message(body)), strconv.Itoa(status), 0)
+		return
+	}
 	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && status < 500 && !transient {
 		m.grant.queue.rejected(fmt.Sprintf("%d: %s", status, message(body)))
 		m.repeat(now, true)
@@ -566,7 +571,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	m.notice(a.notice)
 	if m.grant != nil {
-		m.grant.queue.answered(a.epoch, a.writeOutcome, a.writeMessage)
+		m.grant.queue.answered(a.epoch, a.writeOutcome, a.writeMessage, a.checkpoints != nil)
 	}
 	switch a.role {
 	case "ROLE_SUPERSEDED":

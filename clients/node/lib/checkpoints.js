@@ -90,6 +90,17 @@ function tooLate({ epoch }, mayBeApplied) {
     : new CheckpointError('NOT_PRIMARY', `this instance doesn't hold epoch ${epoch}`);
 }
 
+/**
+ * Returns the error of a write whose latest attempt was rejected.
+ *
+ * @param {CheckpointError} error
+ * @param {boolean} mayBeApplied by an earlier attempt
+ * @returns {CheckpointError}
+ */
+function rejection(error, mayBeApplied) {
+  return mayBeApplied ? new CheckpointError('OUTCOME_UNKNOWN', `a repetition of the write has failed with ${error.message}`) : error;
+}
+
 /** @returns {CheckpointError} */
 function nodeTooOld() {
   return new CheckpointError('NODE_TOO_OLD', 'the node runs a release without checkpoints');
@@ -131,18 +142,24 @@ class CheckpointQueue {
    * @param {number} epoch that the instance holds
    * @param {string} outcome
    * @param {string} message
+   * @param {boolean} hasCheckpoints
    */
-  answered(epoch, outcome, message) {
+  answered(epoch, outcome, message, hasCheckpoints) {
     this.#renewsFirst = false;
     const [write] = this.#writes;
     if (!write?.attempts) return;
     this.#writes.shift();
     if (outcome === 'CONFIRMED') {
       write.end(null);
-    } else if (['INVALID', 'TOO_LARGE', 'CLUSTER_FULL', 'UPGRADE_NOT_FINALIZED'].includes(outcome)) {
+    } else if (outcome === 'INVALID') {
       write.end(new CheckpointError(outcome, message));
+    } else if (['TOO_LARGE', 'CLUSTER_FULL', 'UPGRADE_NOT_FINALIZED'].includes(outcome)) {
+      // A write that was applied is accepted again in its epoch, unless an operator has changed the checkpoints since.
+      // The response contains them in that case.
+      const mayBeApplied = write.attempts > 1 && (hasCheckpoints || epoch !== write.epoch);
+      write.end(rejection(new CheckpointError(outcome, message), mayBeApplied));
     } else if (!outcome && epoch === write.epoch) {
-      write.end(nodeTooOld());
+      write.end(rejection(nodeTooOld(), write.attempts > 1));
     } else if (!outcome || outcome === 'NOT_HOLDER') {
       write.end(tooLate(write, write.attempts > 1));
     } else {
@@ -158,8 +175,8 @@ class CheckpointQueue {
   rejected(message) {
     this.#renewsFirst = true;
     const write = this.#writes.shift();
-    if (message.includes('checkpointWrite: unknown field')) write?.end(nodeTooOld());
-    else write?.end(new CheckpointError(write.attempts > 1 ? 'OUTCOME_UNKNOWN' : 'REJECTED', message));
+    const error = message.includes('checkpointWrite: unknown field') ? nodeTooOld() : new CheckpointError('REJECTED', message);
+    write?.end(rejection(error, write.attempts > 1));
   }
 
   leaseEnded() {

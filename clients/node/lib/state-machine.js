@@ -162,6 +162,9 @@ class MembershipStateMachine {
       this.#statesLeaseAt = now + OLD_NODES;
       this.#notice("the node runs a release that doesn't know it");
       this.#repeat(now);
+    } else if (status === 400 && request.body.checkpointWrite && text.includes('"STALE_SEQUENCE"')) {
+      // A proxy may have sent the request twice, and the first copy was applied.
+      this.#retry(now, `${status}: ${message(text)}`, status, 0);
     } else if (request.body.checkpointWrite && status !== 200 && status < 500 && !TRANSIENT.includes(status)) {
       this.grant?.writes.rejected(`${status}: ${message(text)}`);
       this.#repeat(now);
@@ -399,7 +402,7 @@ class MembershipStateMachine {
     this.#nonce = challenged ? response.nonce : null;
     this.#challenges = challenged ? this.#challenges + 1 : 0;
     this.#notice(response.notice);
-    this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage);
+    this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage, Boolean(response.checkpoints));
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
         if (this.grant && response.reason === 'ROLE_REASON_REPLACED') {

@@ -99,7 +99,7 @@ class CheckpointQueue:
             write.attempts += 1
             body["checkpointWrite"] = {"epoch": str(write.epoch), "values": write.values}
 
-    def answered(self, epoch: int, outcome: str, message: str) -> None:
+    def answered(self, epoch: int, outcome: str, message: str, has_checkpoints: bool) -> None:
         """Applies the response to the latest check-in, in which the instance holds `epoch`."""
         self._renews_first = False
         if not self._writes or not self._writes[0].attempts:
@@ -107,10 +107,15 @@ class CheckpointQueue:
         write = self._writes.popleft()
         if outcome == "CONFIRMED":
             write.end(None)
-        elif outcome in ("INVALID", "TOO_LARGE", "CLUSTER_FULL", "UPGRADE_NOT_FINALIZED"):
+        elif outcome == "INVALID":
             write.end(CheckpointError(outcome, message))
+        elif outcome in ("TOO_LARGE", "CLUSTER_FULL", "UPGRADE_NOT_FINALIZED"):
+            # A write that was applied is accepted again in its epoch, unless an operator has changed the checkpoints
+            # since. The response contains them in that case.
+            may_be_applied = write.attempts > 1 and (has_checkpoints or epoch != write.epoch)
+            write.end(_rejection(CheckpointError(outcome, message), may_be_applied))
         elif not outcome and epoch == write.epoch:
-            write.end(_node_too_old())
+            write.end(_rejection(_node_too_old(), write.attempts > 1))
         elif outcome in ("", "NOT_HOLDER"):
             write.end(_too_late(write, write.attempts > 1))
         else:
@@ -121,13 +126,19 @@ class CheckpointQueue:
         self._renews_first = True
         if self._writes:
             write = self._writes.popleft()
-            reason = "OUTCOME_UNKNOWN" if write.attempts > 1 else "REJECTED"
-            write.end(_node_too_old() if "checkpointWrite: unknown field" in message else CheckpointError(reason, message))
+            too_old = "checkpointWrite: unknown field" in message
+            write.end(_rejection(_node_too_old() if too_old else CheckpointError("REJECTED", message), write.attempts > 1))
 
     def lease_ended(self) -> None:
         while self._writes:
             write = self._writes.popleft()
             write.end(_too_late(write, write.attempts > 0))
+
+
+def _rejection(error: CheckpointError, may_be_applied: bool) -> CheckpointError:
+    if may_be_applied:  # by an earlier attempt
+        return CheckpointError("OUTCOME_UNKNOWN", f"a repetition of the write has failed with {error}")
+    return error
 
 
 def _node_too_old() -> CheckpointError:

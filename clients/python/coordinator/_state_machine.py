@@ -205,6 +205,9 @@ class MembershipStateMachine:
             self._states_lease_at = now + OLD_NODES
             self._notice("the node runs a release that doesn't know it")
             self._repeat(now)
+        elif status == 400 and "checkpointWrite" in request.body and '"STALE_SEQUENCE"' in text:
+            # A proxy may have sent the request twice, and the first copy was applied.
+            self._retry(now, "%d: %s" % (status, _message(text)), str(status), 0.0)
         elif self.grant and "checkpointWrite" in request.body and status < 500 and status not in (200, *TRANSIENT):
             self.grant.writes.rejected("%d: %s" % (status, _message(text)))
             self._repeat(now)
@@ -425,7 +428,8 @@ class MembershipStateMachine:
         if self.grant:
             if response.checkpoints and (response.epoch == self.grant.epoch or response.write_outcome == "CONFIRMED"):
                 self.grant.checkpoints = response.checkpoints
-            self.grant.writes.answered(response.epoch, response.write_outcome, response.write_message)
+            has_checkpoints = response.checkpoints is not None
+            self.grant.writes.answered(response.epoch, response.write_outcome, response.write_message, has_checkpoints)
         if response.role == "ROLE_SUPERSEDED":
             if self.grant and response.reason == "ROLE_REASON_REPLACED":
                 self.grant.replaced_end = self.grant.writes_end

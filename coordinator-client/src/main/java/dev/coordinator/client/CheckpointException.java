@@ -21,7 +21,10 @@ public final class CheckpointException extends RuntimeException {
         NODE_TOO_OLD,
         /** The write was rejected for another cause, such as the access rules. */
         REJECTED,
-        /** The write was sent, and no result has arrived while the lease lasted. The next primary may receive it. */
+        /**
+         * The write was sent and may have been applied: the lease has ended before its result arrived, or only a
+         * repetition was rejected. The next primary may receive it.
+         */
         OUTCOME_UNKNOWN
     }
 

@@ -81,8 +81,7 @@ final class CheckpointQueue {
     /** The latest check-in, which carried a write, was rejected as a whole. */
     void checkInRejected(String message) {
         renewsFirst = true;
-        endFirst(Optional.of(
-                new CheckpointException(firstSeq == latestSeq ? Reason.REJECTED : Reason.OUTCOME_UNKNOWN, message)));
+        endFirst(rejection(Reason.REJECTED, message, isRepeated()));
     }
 
     void leaseEnded(Epoch epoch) {
@@ -101,22 +100,37 @@ final class CheckpointQueue {
         String message = response.getCheckpointWrite().getMessage();
         // An earlier attempt may have been applied while the epoch lasted.
         Optional<CheckpointException> ended = Optional.of(
-                firstSeq == latestSeq
-                        ? CheckpointException.notPrimary(epoch)
-                        : CheckpointException.unknownOutcome(epoch));
+                isRepeated() ? CheckpointException.unknownOutcome(epoch) : CheckpointException.notPrimary(epoch));
+        // A write that was applied is accepted again in its epoch, unless an operator has changed the checkpoints
+        // since.
+        // The response contains them in that case.
+        boolean mayBeApplied = isRepeated() && (response.hasCheckpoints() || response.getEpoch() != epoch.number());
         return switch (response.getCheckpointWrite().getOutcome()) {
             case CHECKPOINT_OUTCOME_CONFIRMED -> Optional.empty();
             case CHECKPOINT_OUTCOME_NOT_HOLDER -> ended;
             case CHECKPOINT_OUTCOME_INVALID -> failure(Reason.INVALID, message);
-            case CHECKPOINT_OUTCOME_TOO_LARGE -> failure(Reason.TOO_LARGE, message);
-            case CHECKPOINT_OUTCOME_CLUSTER_FULL -> failure(Reason.CLUSTER_FULL, message);
-            case CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED -> failure(Reason.UPGRADE_NOT_FINALIZED, message);
+            case CHECKPOINT_OUTCOME_TOO_LARGE -> rejection(Reason.TOO_LARGE, message, mayBeApplied);
+            case CHECKPOINT_OUTCOME_CLUSTER_FULL -> rejection(Reason.CLUSTER_FULL, message, mayBeApplied);
+            case CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED ->
+                rejection(Reason.UPGRADE_NOT_FINALIZED, message, mayBeApplied);
             case CHECKPOINT_OUTCOME_UNSPECIFIED ->
                 response.getEpoch() == epoch.number()
-                        ? failure(Reason.NODE_TOO_OLD, "the node runs a release without checkpoints")
+                        ? rejection(Reason.NODE_TOO_OLD, "the node runs a release without checkpoints", isRepeated())
                         : ended;
             case UNRECOGNIZED -> failure(Reason.OUTCOME_UNKNOWN, message);
         };
+    }
+
+    private boolean isRepeated() {
+        return firstSeq != latestSeq;
+    }
+
+    /** @param mayBeApplied whether an earlier attempt of the write may have been applied */
+    private static Optional<CheckpointException> rejection(Reason reason, String message, boolean mayBeApplied) {
+        return mayBeApplied
+                ? failure(
+                        Reason.OUTCOME_UNKNOWN, "a repetition of the write has failed with " + reason + ": " + message)
+                : failure(reason, message);
     }
 
     private static Optional<CheckpointException> failure(Reason reason, String message) {

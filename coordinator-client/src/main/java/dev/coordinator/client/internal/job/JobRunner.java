@@ -125,7 +125,8 @@ public final class JobRunner {
         if (failure instanceof CheckpointException known
                 && (known.reason() == CheckpointException.Reason.NOT_PRIMARY
                         || known.reason() == CheckpointException.Reason.OUTCOME_UNKNOWN)) {
-            warnings.accept("the lease has ended before its record was confirmed; the next primary continues");
+            warnings.accept(
+                    "its record was not confirmed, and this primary or the next one continues: " + known.getMessage());
             return;
         }
         rejectedAt = time.instant();
