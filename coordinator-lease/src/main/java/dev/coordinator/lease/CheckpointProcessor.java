@@ -66,11 +66,14 @@ final class CheckpointProcessor {
     /**
      * Adds the checkpoints to the response for the holder of the lease, unless it has them already. It has them when it
      * reports its epoch, which it learns only from a response that contains them.
+     *
+     * <p>This changes no state, so it applies to all versions of the rules. A backup from before version 3 has no
+     * checkpoints, but the lost cluster may have had some.
      */
     CheckInExtras deliver(Pool pool, ReportedEpoch reported, LeaseEpoch held, CheckInExtras extras) {
         boolean isAnnounced = pool.checkpoints().announcedUntil().isAfter(context.now());
         boolean knowsEpoch = reported instanceof ReportedEpoch.Claimed claimed && claimed.number() == held.number();
-        if ((knowsEpoch && !isAnnounced) || !context.usesRules(RulesVersion.V3)) {
+        if (knowsEpoch && !isAnnounced) {
             return extras;
         }
         CheckpointsView view = view(pool);

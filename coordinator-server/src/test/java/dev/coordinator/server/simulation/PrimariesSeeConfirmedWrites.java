@@ -10,7 +10,6 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StateSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -107,8 +106,7 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
                 delivered.map(view -> view.values().equals(values)).orElse(values.isEmpty()),
                 result.pool(),
                 () -> result.instance() + " gets epoch " + held.get() + " without the checkpoints " + values);
-        boolean mayBeOld =
-                isRestored && step.after().rules().isAtLeast(RulesVersion.V3) && !written.contains(result.pool());
+        boolean mayBeOld = isRestored && !written.contains(result.pool());
         require(
                 !mayBeOld || delivered.filter(CheckpointsView::mayBeOld).isPresent(),
                 result.pool(),
