@@ -48,6 +48,12 @@ public record PoolCheckpoints(
         receipts = List.copyOf(receipts);
     }
 
+    /** Returns these checkpoints with other values. That doesn't count as a write. */
+    public PoolCheckpoints withValues(SortedMap<String, String> newValues) {
+        return new PoolCheckpoints(
+                newValues, writtenByEpoch, writtenWallMillis, clusterEpoch, announcedUntil, receipts);
+    }
+
     static SortedMap<String, String> sorted(Map<String, String> values) {
         return values.isEmpty()
                 ? Collections.emptySortedMap()

@@ -65,6 +65,23 @@ public record StateSnapshot(
             history = List.copyOf(history);
             instances = List.copyOf(instances);
         }
+
+        public PoolSnapshot withCheckpoints(PoolCheckpoints newCheckpoints) {
+            return new PoolSnapshot(
+                    name,
+                    settingsOverrides,
+                    leaseState,
+                    lastPrimary,
+                    primaryLastCheckIn,
+                    pause,
+                    scheduledSwitchover,
+                    failbackNotBefore,
+                    dualClaims,
+                    history,
+                    instances,
+                    newCheckpoints,
+                    statedLease);
+        }
     }
 
     /** Immutable snapshot of an instance, with all fields of {@link Instance}. */

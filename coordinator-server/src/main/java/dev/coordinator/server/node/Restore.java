@@ -79,7 +79,7 @@ record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id
         if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
             throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
         }
-        return ((Recovery.RecoveryResult.Recovered) outcome).snapshot();
+        return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
     }
 
     private static String sentence(Violation violation) {

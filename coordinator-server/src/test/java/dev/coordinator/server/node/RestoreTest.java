@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
@@ -15,8 +22,14 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.node.Restore.RestoreOptions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The id of a restored cluster binds all its nodes to one backup file and the same options. */
@@ -54,6 +67,78 @@ final class RestoreTest {
         assertThat(restore.state().quietUntil()).isEqualTo(new ClusterTime(1_000));
         assertRejected(id, stored, plain, ID_CREATED, "with other options than this restore's (none)");
         assertRejected(id, stored, options("--unsafe-now"), ID_CREATED, "than this restore's (--unsafe-now)");
+    }
+
+    /** The first cluster was restored at {@code ID_CREATED}, and its first primary wrote the records. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 60_000, 3_600_000, 4_294_967})
+    void jobRecordsShowARestoreThatFollowsAnotherSoon(long millisLater) throws IOException {
+        String writer = Long.toString(ID_CREATED * 1_000 + 1);
+        Map<String, String> written = Map.of(
+                "job/java", "{\"next\":5,\"epoch\":WRITER,\"used\":[]}",
+                "job/by-hand", "{\"next\": 5, \"epoch\" : \"WRITER\"}");
+
+        StateSnapshot second = restore(backupOfRestored(replaced(written, writer)), ID_CREATED + millisLater);
+
+        assertThat(second.pools().get(0).checkpoints().values()).isEqualTo(replaced(written, "1"));
+        assertThat(LeaseStateMachine.from(second).snapshot()).isEqualTo(second);
+    }
+
+    @Test
+    void otherCheckpointsAndRecordsThatShowTheRestoreAreKept() throws IOException {
+        Map<String, String> written = replaced(
+                Map.of(
+                        "cursor", "{\"next\":5,\"epoch\":WRITER}",
+                        "job/earlier", "{\"next\":5,\"epoch\":7}",
+                        "job/without-epoch", "{\"next\":5}",
+                        "job/damaged", "{\"epoch\":WRITER99999"),
+                Long.toString(ID_CREATED * 1_000 + 1));
+
+        StateSnapshot second = restore(backupOfRestored(written), ID_CREATED + 1);
+
+        assertThat(second.pools().get(0).checkpoints().values()).isEqualTo(written);
+    }
+
+    @Test
+    void restoreOfAnOlderBackupContinuesAboveTheEpochsOfASecondRestore() throws IOException {
+        StateSnapshot second = restore(backupOfRestored(Map.of("job/a", "{\"next\":5}")), ID_CREATED + 1_000);
+
+        assertThat(restore(stored, ID_CREATED + 2_000).lastEpoch()).isGreaterThan(second.lastEpoch());
+    }
+
+    private static Map<String, String> replaced(Map<String, String> values, String writer) {
+        Map<String, String> result = new HashMap<>(values);
+        result.replaceAll((name, text) -> text.replace("WRITER", writer));
+        return result;
+    }
+
+    private StateSnapshot restore(LoadedBackup backup, long wallMillis) throws IOException {
+        return Restore.begin(backup, plain, wallMillis).state();
+    }
+
+    /** Returns a backup of a restored cluster, whose only pool has these checkpoints. */
+    private LoadedBackup backupOfRestored(Map<String, String> values) throws IOException {
+        LeaseStateMachine machine = LeaseStateMachine.from(restore(stored, ID_CREATED));
+        InstanceAttributes attributes =
+                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0);
+        Command checkIn = new Command.CheckIn(
+                new PoolName("bills"),
+                InstanceId.of("a"),
+                IncarnationId.BARE,
+                List.of(),
+                0,
+                0,
+                attributes,
+                Command.ReportedEpoch.UNSPECIFIED,
+                false,
+                true,
+                Optional.empty(),
+                0);
+        machine.apply(new EntryTimestamp(new ClusterTime(2_000), ID_CREATED), List.of(checkIn), change -> {});
+        PoolSnapshot pool = machine.snapshot().pools().get(0);
+        StateSnapshot state = machine.snapshot()
+                .with(List.of(pool.withCheckpoints(pool.checkpoints().withValues(new TreeMap<>(values)))));
+        return new LoadedBackup(new Backup(stored.backup().metadata(), state), "bb");
     }
 
     @Test

@@ -24,8 +24,8 @@ final class JobPlanner {
     static final int MAX_COUNTED = 10_000;
 
     /**
-     * Epochs rise by more than this only in a restore. The flag of the checkpoints is not enough: the first write of
-     * another job clears it.
+     * An epoch is more than this above that of a record only after a restore, which lowers the epoch in the record if
+     * necessary. The flag of the checkpoints is not enough: the first write of another job clears it.
      */
     private static final long RESTORE_STEP = 1L << 32;
 
