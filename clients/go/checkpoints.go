@@ -19,7 +19,7 @@ var checkpointPattern = regexp.MustCompile(`^[A-Za-z0-9._:/-]{1,128}$`)
 // Checkpoints are named values that a primary hands to the next one.
 type Checkpoints struct {
 	Values   map[string]string
-	MayBeOld bool // the cluster was restored from a backup since the last write
+	MayBeOld bool // the cluster was restored since the last write, or an old agent hasn't delivered them
 }
 
 // CheckpointError means that a write of checkpoints wasn't confirmed. The lease isn't affected.

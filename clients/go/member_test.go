@@ -67,7 +67,7 @@ func (n *scriptedNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	_ = json.NewEncoder(w).Encode(map[string]string{
-		"role": n.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "seq": body.Seq,
+		"role": n.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "seq": body.Seq, "leaseTtlNotice": "",
 		"leaseValidMs": n.leaseMs, "nextCheckInMs": "50",
 	})
 }

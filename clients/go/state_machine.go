@@ -645,6 +645,10 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		m.endLease(now) // the work of an older grant may still be stopping
 		m.highest = a.epoch
 		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
+		if !a.knowsCheckpoints {
+			m.grant.checkpoints.MayBeOld = true
+			m.logger.Printf("%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0", m.name, r.node)
+		}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
 	}
@@ -720,6 +724,7 @@ type response struct {
 	paused             bool
 
 	checkpoints                        *Checkpoints // nil: no change
+	knowsCheckpoints                   bool
 	writeOutcome, writeMessage, notice string
 }
 
@@ -737,14 +742,18 @@ func parse(body []byte) (response, error) {
 
 		Checkpoints     *Checkpoints
 		CheckpointWrite struct{ Outcome, Message string }
-		LeaseTTLNotice  string
+		LeaseTTLNotice  *string
 	}
 	if err := json.Unmarshal(body, &raw); err != nil {
 		return response{}, err
 	}
 	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
 	a.nextInLine, a.paused = raw.NextInLine, raw.Paused
-	a.checkpoints, a.notice = raw.Checkpoints, raw.LeaseTTLNotice
+	// Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends the notice.
+	a.checkpoints, a.knowsCheckpoints = raw.Checkpoints, raw.Checkpoints != nil || raw.LeaseTTLNotice != nil
+	if raw.LeaseTTLNotice != nil {
+		a.notice = *raw.LeaseTTLNotice
+	}
 	a.writeOutcome = strings.TrimPrefix(raw.CheckpointWrite.Outcome, "CHECKPOINT_OUTCOME_")
 	a.writeMessage = raw.CheckpointWrite.Message
 	if epoch, err := strconv.ParseUint(raw.Primary.Epoch, 10, 64); err == nil {

@@ -29,7 +29,7 @@ export interface Lease {
 /** Named values that a primary hands to the next one. */
 export interface Checkpoints {
   readonly values: Readonly<Record<string, string | undefined>>;
-  /** The cluster was restored from a backup since the last write. */
+  /** The cluster was restored since the last write, or an old agent hasn't delivered them. */
   readonly mayBeOld: boolean;
 }
 

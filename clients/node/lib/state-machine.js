@@ -449,7 +449,7 @@ class MembershipStateMachine {
     }
   }
 
-  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints }) {
+  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints, knowsCheckpoints }) {
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
       if (now < grant.end && !grant.stopped) grant.end = Math.max(grant.end, end);
@@ -464,6 +464,10 @@ class MembershipStateMachine {
       this.#end(now); // the work of an older grant may still be stopping
       this.#highest = epoch;
       this.grant = new Grant(epoch, now, end, this.#progressDeadline);
+      if (!knowsCheckpoints) {
+        this.grant.checkpoints = checkpointsOf({ mayBeOld: true });
+        this.#logger.warn(`${this.#name}: the checkpoints were not delivered, because the agent or node at ${request.node} is older than 1.0.0`);
+      }
     } else if (valid) {
       this.due = now + MIN_PAUSE; // the response came too late
     }
@@ -531,6 +535,8 @@ function parse(text) {
     nextInLine: body.nextInLine ?? [],
     paused: Boolean(body.paused),
     checkpoints: body.checkpoints && checkpointsOf(body.checkpoints),
+    // Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends this field.
+    knowsCheckpoints: Boolean(body.checkpoints) || 'leaseTtlNotice' in body,
     writeOutcome: String(body.checkpointWrite?.outcome ?? '').replace('CHECKPOINT_OUTCOME_', ''),
     writeMessage: String(body.checkpointWrite?.message ?? ''),
     notice: String(body.leaseTtlNotice ?? ''),

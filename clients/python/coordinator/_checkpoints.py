@@ -16,7 +16,7 @@ class Checkpoints:
     """Checkpoints of a pool."""
 
     values: Mapping[str, str] = field(default_factory=dict)
-    may_be_old: bool = False  # the cluster was restored from a backup since the last write
+    may_be_old: bool = False  # the cluster was restored since the last write, or an old agent hasn't delivered them
 
 
 class CheckpointError(Exception):

@@ -89,6 +89,8 @@ class Response:
         self.checkpoints = None
         if stored is not None:
             self.checkpoints = Checkpoints(dict(stored.get("values") or {}), bool(stored.get("mayBeOld")))
+        # Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends this field.
+        self.knows_checkpoints = stored is not None or "leaseTtlNotice" in body
         self.write_outcome = str(written.get("outcome", "")).replace("CHECKPOINT_OUTCOME_", "")
         self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
         self.primary = None
@@ -483,7 +485,10 @@ class MembershipStateMachine:
             self._end(now)  # the work of an older grant may still be stopping
             self._highest = response.epoch
             self.grant = Grant(response.epoch, now, end, self._progress_deadline)
-            self.grant.checkpoints = response.checkpoints or Checkpoints()
+            self.grant.checkpoints = response.checkpoints or Checkpoints(may_be_old=not response.knows_checkpoints)
+            if not response.knows_checkpoints:
+                line = "%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0"
+                self._log.warning(line, self._name, request.node)
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late
         grant = self.grant

@@ -28,9 +28,17 @@ final class CheckInProtoMapper {
         this.checkInJitter = checkInJitter;
     }
 
-    /** @param token fencing token for the lease in this response, if the client requested one */
+    /**
+     * Returns the response to a check-in or a renewal.
+     *
+     * @param holdingEpoch the epoch that the request has reported; 0: none
+     * @param token fencing token for the lease in this response, if the client requested one
+     */
     CheckInResponse toCheckInResponse(
-            long logIndex, CommandResult.CheckInResult checkedIn, FencingTokenIssuer.IssuedToken token) {
+            long logIndex,
+            long holdingEpoch,
+            CommandResult.CheckInResult checkedIn,
+            FencingTokenIssuer.IssuedToken token) {
         long nextMillis = checkInJitter.delayMillis(checkedIn.next());
         CheckInResponse.Builder message = CheckInResponse.newBuilder()
                 .setRole(EnumProtoMapper.role(checkedIn.role()))
@@ -61,6 +69,10 @@ final class CheckInProtoMapper {
                 .ifPresent(by -> message.setSupersededBy(Successor.newBuilder()
                         .setIncarnation(by.incarnation().bits())
                         .setAddress(by.address())));
+        if (message.getEpoch() != 0 && message.getEpoch() != holdingEpoch) {
+            // Also if there are none, so that the client can tell that from an old agent, which drops the field.
+            message.setCheckpoints(Checkpoints.getDefaultInstance());
+        }
         CheckInExtras extras = checkedIn.extras();
         if (!extras.equals(CheckInExtras.NONE)) {
             extras.checkpoints().ifPresent(view -> message.setCheckpoints(checkpoints(view)));

@@ -62,7 +62,8 @@ final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
                 (logIndex, result, responder) -> tokens.issue(
                         requested,
                         result,
-                        token -> responder.send(() -> protoMapper.toCheckInResponse(logIndex, result, token))));
+                        token -> responder.send(() ->
+                                protoMapper.toCheckInResponse(logIndex, request.getHoldingEpoch(), result, token))));
     }
 
     @Override

@@ -215,7 +215,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         if (commandResult instanceof CommandResult.CheckInResult checkedIn) {
             updateInstance(logIndex, command, checkedIn);
             send(response(id)
-                    .setCheckIn(services.protoMapper().toCheckInResponse(logIndex, checkedIn, token))
+                    .setCheckIn(services.protoMapper()
+                            .toCheckInResponse(logIndex, holdingEpochOf(command), checkedIn, token))
                     .build());
         } else if (commandResult instanceof CommandResult.Left left && command instanceof Command.Leave leave) {
             instances.remove(new InstanceKey(leave.pool(), leave.instance()), leave.incarnation());
@@ -263,6 +264,14 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
 
     private static boolean statesLease(Command.CheckIn checkIn) {
         return checkIn.attributes().leaseTtlMillis() != 0;
+    }
+
+    /** Returns the epoch that a check-in or a renewal reports; 0: none. */
+    private static long holdingEpochOf(Command command) {
+        Command.ReportedEpoch reported = command instanceof Command.Renewal renewal
+                ? renewal.reportedEpoch()
+                : ((Command.CheckIn) command).reportedEpoch();
+        return reported instanceof Command.ReportedEpoch.Claimed claimed ? claimed.number() : 0;
     }
 
     private static InstanceKey instanceOf(Command.CheckIn checkIn) {

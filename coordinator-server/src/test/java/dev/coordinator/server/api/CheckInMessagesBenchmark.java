@@ -73,7 +73,7 @@ public class CheckInMessagesBenchmark {
     @Benchmark
     public final byte[] responseIsWritten() {
         return checkInProtoMapper
-                .toCheckInResponse(123_456, checkInResult, FencingTokenIssuer.IssuedToken.NONE)
+                .toCheckInResponse(123_456, 1_234, checkInResult, FencingTokenIssuer.IssuedToken.NONE)
                 .toByteArray();
     }
 

@@ -26,6 +26,7 @@ import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.NudgeReason;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.SessionRequest;
@@ -46,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints and stated leases in the API: what reaches the log, and who may do what. */
 final class CheckpointsTest {
@@ -104,6 +107,42 @@ final class CheckpointsTest {
         return command instanceof Command.CheckIn checkIn
                 && checkIn.write().isEmpty()
                 && checkIn.attributes().leaseTtlMillis() == 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryLearnsThatThereAreNoCheckpointsUntilItReportsItsEpoch(boolean isFinalized) {
+        if (isFinalized) {
+            node.log.finalizeUpgrade();
+        }
+
+        assertThat(send(request("a")).hasCheckpoints()).as("the grant").isTrue();
+        assertThat(send(request("a").clearHoldingEpoch()).hasCheckpoints())
+                .as("after a lost grant")
+                .isTrue();
+        assertThat(send(request("a").setHoldingEpoch(1)).hasCheckpoints()).isFalse();
+        assertThat(send(request("b")).hasCheckpoints()).as("a standby").isFalse();
+    }
+
+    @Test
+    void aGrantInASessionShowsThatThereAreNoCheckpoints() throws Exception {
+        RecordingStreamObserver<SessionRequest, SessionResponse> responses = RecordingStreamObserver.thatIsRead();
+        StreamObserver<SessionRequest> session =
+                LeaseServiceGrpc.newStub(guarded.showing("a")).session(responses);
+        send(session, request("a"));
+        CheckInResponse granted = responses.next().getCheckIn();
+        assertThat(granted.hasCheckpoints()).isTrue();
+
+        for (long holdingEpoch : new long[] {1, 0}) {
+            session.onNext(SessionRequest.newBuilder()
+                    .setId(++seq)
+                    .setRenewal(Renewal.newBuilder()
+                            .setHandle(granted.getHandle())
+                            .setSeq(seq)
+                            .setHoldingEpoch(holdingEpoch))
+                    .build());
+            assertThat(responses.next().getCheckIn().hasCheckpoints()).isEqualTo(holdingEpoch == 0);
+        }
     }
 
     @Test
