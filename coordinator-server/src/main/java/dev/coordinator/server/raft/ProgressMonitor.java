@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,6 +66,10 @@ final class ProgressMonitor {
     private long lastCheckNanos;
     private long checkCount;
     private long probeRound;
+
+    /** The check with the first verdict to halt in this hand-over. */
+    private OptionalLong haltDueSince = OptionalLong.empty();
+
     private Future<?> transfer = CompletableFuture.completedFuture(null);
 
     /** The node that is observed. Only {@link #transferTo} may block. */
@@ -138,15 +143,16 @@ final class ProgressMonitor {
         long check = ++checkCount;
         long collecting = memory.sample(elapsed);
         List<ClusterMember> voters = subject.otherVoters();
+        List<NodeInfo> peers = currentPeers(voters);
         Optional<StallCause> before = rule.stalledBy();
-        ProgressVerdict verdict = rule.check(new ProgressSample(
-                elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), currentPeers(voters)));
+        ProgressVerdict verdict = rule.check(
+                new ProgressSample(elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), peers));
         progress = rule.progress();
         electionDelay = rule.electionDelay();
         if (before.isPresent() != rule.stalledBy().isPresent()) {
             announce(rule.stalledBy());
         }
-        carryOut(verdict);
+        carryOut(verdict, peers);
         if (rule.needsPeers()) {
             voters.forEach(voter ->
                     subject.poll(voter, POLL_TIMEOUT, info -> reports.put(voter.id(), new PeerReport(info, check))));
@@ -204,13 +210,27 @@ final class ProgressMonitor {
         notifications.execute(() -> listener.accept(cause.isPresent()));
     }
 
-    private void carryOut(ProgressVerdict verdict) {
-        if (verdict instanceof ProgressVerdict.HandOver handOver && transfer.isDone()) {
+    private void carryOut(ProgressVerdict verdict, List<NodeInfo> peers) {
+        if (verdict instanceof ProgressVerdict.Carry) {
+            haltDueSince = OptionalLong.empty();
+        } else if (verdict instanceof ProgressVerdict.HandOver handOver && transfer.isDone()) {
             transfer = transfers.submit(() -> subject.transferTo(handOver.successor()));
-        } else if (verdict instanceof ProgressVerdict.Halt) {
+        } else if (verdict instanceof ProgressVerdict.Halt && isHaltConfirmed(peers)) {
             subject.halt(
                     "the leader is stalled (" + name(rule.stalledBy().orElseThrow()) + ") and could not hand over");
         }
+    }
+
+    /**
+     * Whether each of these peers has reported again since the halt became due. An older report may be from a node that
+     * has ended, so that the quorum needs this one. Such a report expires, and then the rule decides without it.
+     */
+    private boolean isHaltConfirmed(List<NodeInfo> peers) {
+        long since = haltDueSince.orElse(checkCount);
+        haltDueSince = OptionalLong.of(since);
+        return peers.stream()
+                .map(peer -> reports.get(peer.node()))
+                .allMatch(report -> report != null && report.askedAtCheck() >= since);
     }
 
     private static String name(StallCause cause) {
