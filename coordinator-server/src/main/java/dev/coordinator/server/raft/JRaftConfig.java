@@ -102,6 +102,7 @@ final class JRaftConfig {
         private final Optional<ListenerTls> tls;
         private volatile Optional<PeerClient> client = Optional.empty();
         private Function<Object, CompletableFuture<Boolean>> permission = request -> PeerClient.ALLOWED;
+        private PeerClient.Interceptor interceptor = PeerClient.Interceptor.NONE;
 
         JRaftNodeOptions(PeerAddressResolver peerAddressResolver, Optional<ListenerTls> tls) {
             this.peerAddressResolver = peerAddressResolver;
@@ -132,6 +133,15 @@ final class JRaftConfig {
 
         Function<Object, CompletableFuture<Boolean>> permission() {
             return permission;
+        }
+
+        /** To be called before the node starts. */
+        void setInterceptor(PeerClient.Interceptor newInterceptor) {
+            interceptor = newInterceptor;
+        }
+
+        PeerClient.Interceptor interceptor() {
+            return interceptor;
         }
 
         PeerAddressResolver peerAddressResolver() {

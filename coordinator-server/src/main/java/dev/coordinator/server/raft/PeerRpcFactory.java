@@ -49,6 +49,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
                 peers.resolveAddressesWith(nodeOptions.peerAddressResolver()::endpointOf);
                 nodeOptions.tls().ifPresent(peers::enableTls);
                 peers.checkRequestsWith(nodeOptions.permission());
+                peers.interceptRequestsWith(nodeOptions.interceptor());
                 nodeOptions.setClient(peers);
             }
         };

@@ -91,6 +91,7 @@ public final class RaftNode implements ReplicatedLog {
     private final PeerServer server;
     private final FastFailureDetector failureDetector;
     private final CandidacyBackoff candidacyBackoff;
+    private final SlowVotes slowVotes;
     private final ProgressMonitor progressMonitor;
     private final int drainingTimeoutMillis;
     private final Time time;
@@ -118,7 +119,8 @@ public final class RaftNode implements ReplicatedLog {
         self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
         pending = new PendingEntries(fatalErrorLatch, time);
-        storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, meter, time);
+        slowVotes = new SlowVotes(settings.electionTimeout(), time);
+        storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, slowVotes, meter, time);
         snapshotSendCheck = new SnapshotSendCheck(directory.snapshots(), consumer, this::requestSnapshot, meter, time);
         node = RaftServiceFactory.createRaftNode(settings.group(), self);
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
@@ -415,6 +417,7 @@ public final class RaftNode implements ReplicatedLog {
         }
         options.setFsm(stateMachine);
         options.setPermission(this::maySend);
+        options.setInterceptor(slowVotes);
         options.setServiceFactory(storage);
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -426,7 +429,8 @@ public final class RaftNode implements ReplicatedLog {
                 executors.requests(),
                 failureDetector::connectionClosed,
                 currentLeader::recordContact,
-                () -> progressMonitor.progress().stalled());
+                () -> progressMonitor.progress().stalled(),
+                slowVotes::isSettling);
         peers.registerOn(server);
         listen(settings.bind());
         sampler.start();
@@ -466,7 +470,7 @@ public final class RaftNode implements ReplicatedLog {
     }
 
     private CompletableFuture<Boolean> mayStand() {
-        boolean mayStand = currentLeader.isSilentFor(progressMonitor.electionDelay());
+        boolean mayStand = currentLeader.isSilentFor(progressMonitor.electionDelay()) && !slowVotes.isSettling();
         Duration delay = candidacyBackoff.delay(time.nanoTime());
         if (delay.isZero()) {
             return CompletableFuture.completedFuture(mayStand);

@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.RpcServer;
@@ -34,17 +36,28 @@ final class RaftRpcHandlers {
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
      * @param isStalled whether this node must refuse leadership
+     * @param isSettling whether this node must refuse pre-votes, see {@link SlowVotes}
      */
     static void register(
             RpcServer server,
             Executor executor,
             Consumer<String> onConnectionClosed,
             Runnable onRequest,
-            BooleanSupplier isStalled) {
+            BooleanSupplier isStalled,
+            BooleanSupplier isSettling) {
         AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest);
         server.registerConnectionClosedEventListener(appends);
         server.registerProcessor(appends);
-        server.registerProcessor(new RequestVoteRequestProcessor(executor));
+        server.registerProcessor(new RequestVoteRequestProcessor(executor) {
+            @Override
+            public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+                // First, because it waits for a write in progress.
+                Message response = super.processRequest0(node, request, done);
+                return request.getPreVote() && response instanceof RequestVoteResponse vote && isSettling.getAsBoolean()
+                        ? vote.toBuilder().setGranted(false).build()
+                        : response;
+            }
+        });
         server.registerProcessor(new TimeoutNowRequestProcessor(executor) {
             // JRaft and older releases choose a successor by its log alone.
             @Override

@@ -33,13 +33,19 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
     private final FatalErrorLatch fatalErrorLatch;
     private final WriteLatencyWindow writes;
     private final ReplicatedStateMachine stateMachine;
+    private final SlowVotes slowVotes;
     private final LogMetrics meter;
     private final Time time;
     private volatile @Nullable TimedLogStorage log;
     private volatile @Nullable VoteFile meta;
 
     VerifyingStorageFactory(
-            FatalErrorLatch fatalErrorLatch, ReplicatedStateMachine stateMachine, LogMetrics meter, Time time) {
+            FatalErrorLatch fatalErrorLatch,
+            ReplicatedStateMachine stateMachine,
+            SlowVotes slowVotes,
+            LogMetrics meter,
+            Time time) {
+        this.slowVotes = slowVotes;
         this.time = time;
         this.stateMachine = stateMachine;
         this.meter = meter;
@@ -74,7 +80,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
             throw new IllegalStateException("there is a log, but its term and vote are missing in " + uri + "; "
                     + DataDirectory.replacementAdvice());
         }
-        VoteFile created = VoteFile.open(Path.of(uri));
+        VoteFile created = VoteFile.open(Path.of(uri), slowVotes, time);
         meta = created;
         return created;
     }

@@ -8,10 +8,12 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +31,17 @@ final class VoteFile implements RaftMetaStorage {
     private static final Pattern LINES = Pattern.compile("term=(\\d{1,18})\nvote=(.+)\n");
 
     private final Path file;
+    private final SlowVotes slowVotes;
+    private final Time time;
     private final WorkMarker work = new WorkMarker();
     private volatile long term;
     private PeerId vote = PeerId.emptyPeer();
     private @Nullable NodeImpl node;
 
-    private VoteFile(Path file) {
+    private VoteFile(Path file, SlowVotes slowVotes, Time time) {
         this.file = file;
+        this.slowVotes = slowVotes;
+        this.time = time;
     }
 
     /**
@@ -43,8 +49,8 @@ final class VoteFile implements RaftMetaStorage {
      *
      * @throws IllegalStateException if it is damaged or can't be read
      */
-    static VoteFile open(Path folder) {
-        VoteFile opened = new VoteFile(folder.resolve(NAME));
+    static VoteFile open(Path folder, SlowVotes slowVotes, Time time) {
+        VoteFile opened = new VoteFile(folder.resolve(NAME), slowVotes, time);
         try {
             Files.createDirectories(folder);
             if (Files.exists(opened.file)) {
@@ -73,9 +79,11 @@ final class VoteFile implements RaftMetaStorage {
         }
     }
 
+    /** JRaft calls this between creating and starting its timers. */
     @Override
     public boolean init(RaftMetaStorageOptions options) {
         node = options.getNode();
+        VoteTimer.install(options.getNode(), slowVotes);
         return true;
     }
 
@@ -108,9 +116,11 @@ final class VoteFile implements RaftMetaStorage {
         term = newTerm;
         vote = peer;
         String lines = "term=" + newTerm + "\nvote=" + peer + "\n";
+        long began = time.nanoTime();
         work.begin();
         try {
             DurableFiles.writeText(file, lines);
+            slowVotes.recordWrite(Duration.ofNanos(time.nanoTime() - began));
             return true;
         } catch (IOException refused) {
             NodeImpl running = node;

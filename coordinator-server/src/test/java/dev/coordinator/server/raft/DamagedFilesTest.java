@@ -16,10 +16,12 @@ import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.Director
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -66,20 +68,19 @@ final class DamagedFilesTest {
     @Test
     void everyFlippedBitAndTruncationOfTheVoteIsReported() throws IOException {
         Path file = root.resolve(VoteFile.NAME);
-        assertThat(VoteFile.open(root).setTermAndVotedFor(7, new PeerId("n1", 1)))
-                .isTrue();
-        VoteFile read = VoteFile.open(root);
+        assertThat(openVoteFile().setTermAndVotedFor(7, new PeerId("n1", 1))).isTrue();
+        VoteFile read = openVoteFile();
         assertThat(read.getTerm()).isEqualTo(7);
         assertThat(read.getVotedFor()).isEqualTo(new PeerId("n1", 1));
         byte[] whole = Files.readAllBytes(file);
 
         for (int bit = 0; bit < 8 * whole.length; bit++) {
             Files.write(file, flipped(whole, bit));
-            assertThatIllegalStateException().as("bit %d", bit).isThrownBy(() -> VoteFile.open(root));
+            assertThatIllegalStateException().as("bit %d", bit).isThrownBy(() -> openVoteFile());
         }
         for (int length = 0; length < whole.length; length++) {
             Files.write(file, Arrays.copyOf(whole, length));
-            assertThatIllegalStateException().as("%d bytes", length).isThrownBy(() -> VoteFile.open(root));
+            assertThatIllegalStateException().as("%d bytes", length).isThrownBy(() -> openVoteFile());
         }
     }
 
@@ -228,5 +229,10 @@ final class DamagedFilesTest {
         byte[] flipped = whole.clone();
         flipped[bit / 8] ^= (byte) (1 << bit % 8);
         return flipped;
+    }
+
+    private VoteFile openVoteFile() {
+        ManualTime time = new ManualTime();
+        return VoteFile.open(root, new SlowVotes(Duration.ofSeconds(1), time), time);
     }
 }

@@ -94,7 +94,25 @@ public final class PeerClient implements RpcClient {
     private Consumer<Endpoint> connectedListener = peer -> {};
     private Optional<PeerTls> tls = Optional.empty();
     private Function<Object, CompletableFuture<Boolean>> permission = request -> ALLOWED;
+    private Interceptor interceptor = Interceptor.NONE;
     private volatile boolean closed;
+
+    /** Sends a request on a connection. */
+    @FunctionalInterface
+    public interface Sender {
+        void send(Object request, InvokeCallback callback, long timeoutMillis) throws RemotingException;
+    }
+
+    /** Passes each permitted request to its connection, and may replace its callback and timeout. Must not block. */
+    @FunctionalInterface
+    public interface Interceptor {
+
+        Interceptor NONE =
+                (request, callback, timeoutMillis, connection) -> connection.send(request, callback, timeoutMillis);
+
+        void send(Object request, InvokeCallback callback, long timeoutMillis, Sender connection)
+                throws RemotingException;
+    }
 
     public PeerClient(Time time) {
         this.time = time;
@@ -108,6 +126,11 @@ public final class PeerClient implements RpcClient {
     /** Sets what decides whether a request is sent or fails. To be called before the first request. */
     public void checkRequestsWith(Function<Object, CompletableFuture<Boolean>> newPermission) {
         permission = newPermission;
+    }
+
+    /** To be called before the first request. */
+    public void interceptRequestsWith(Interceptor newInterceptor) {
+        interceptor = newInterceptor;
     }
 
     /** Enables TLS: peers must authenticate before anything is sent to them. To be called before the first request. */
@@ -249,7 +272,7 @@ public final class PeerClient implements RpcClient {
         PeerConnection connection = requireConnected(connectionOrConnect(peer), peer);
         CompletableFuture<Boolean> allowed = permission.apply(request);
         if (allowed.getNow(false)) {
-            connection.sendRequest(request, callback, timeoutMillis);
+            interceptor.send(request, callback, timeoutMillis, connection::sendRequest);
             return;
         }
         CompletableFuture<?> unused = allowed.thenAccept(isAllowed -> {
@@ -257,7 +280,8 @@ public final class PeerClient implements RpcClient {
                 if (!isAllowed) {
                     throw new RemotingException("the request was withheld");
                 }
-                requireConnected(connectionTo(peer), peer).sendRequest(request, callback, timeoutMillis);
+                interceptor.send(
+                        request, callback, timeoutMillis, requireConnected(connectionTo(peer), peer)::sendRequest);
             } catch (RemotingException notSent) {
                 callback.executor().execute(() -> callback.complete(null, notSent));
             }

@@ -1,0 +1,140 @@
+package dev.coordinator.server.raft;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import dev.coordinator.server.raft.transport.PeerClient;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Votes that wait for a slow disk, and for which an election waits. Thread-safe.
+ *
+ * <p>A voter syncs four times before it responds: a file and its folder, for the term and again for the vote. JRaft
+ * gives that one election timeout. Two rules let a slower election end:
+ *
+ * <ul>
+ *   <li>A candidate waits for the votes of the nodes that have responded to its pre-vote. It doesn't wait for silent
+ *       nodes, such as a frozen leader.
+ *   <li>After a slow write of term or vote, a node neither starts nor supports another election for one timeout. Its
+ *       timer has expired during the write, before the winner could send a heartbeat.
+ * </ul>
+ *
+ * <p>Neither rule applies with fast disks. They only delay elections, so they don't affect Raft's safety.
+ */
+final class SlowVotes implements PeerClient.Interceptor {
+
+    /** With the default timeout, this is enough for four syncs of almost 1.5 s. */
+    private static final int TIMEOUTS_PER_VOTE = 10;
+
+    /** Half of the shortest timeout that the {@link FastFailureDetector} sets. */
+    private static final int SLOW_WRITE_DIVISOR = 8;
+
+    private final Duration electionTimeout;
+    private final Time time;
+
+    /** By peer, the term of its pre-vote request that has no response. */
+    private final Map<String, Long> silent = new HashMap<>();
+
+    /** By peer, the term of its vote request that is in progress. */
+    private final Map<String, Long> voting = new HashMap<>();
+
+    private long candidateTerm;
+    private long settledAtNanos;
+
+    SlowVotes(Duration electionTimeout, Time time) {
+        this.electionTimeout = electionTimeout;
+        this.time = time;
+        settledAtNanos = time.nanoTime();
+    }
+
+    /** Whether a node that is known to run has yet to respond to this node's latest candidacy. */
+    synchronized boolean isAwaitingVote() {
+        return voting.entrySet().stream()
+                .anyMatch(vote ->
+                        vote.getValue() == candidateTerm && !vote.getValue().equals(silent.get(vote.getKey())));
+    }
+
+    /** Whether the election for which this node has just written its term or vote needs more time. */
+    synchronized boolean isSettling() {
+        return time.nanoTime() - settledAtNanos < 0;
+    }
+
+    /** Records a write of term and vote that has just ended. */
+    synchronized void recordWrite(Duration duration) {
+        if (duration.compareTo(electionTimeout.dividedBy(SLOW_WRITE_DIVISOR)) >= 0) {
+            settledAtNanos = time.nanoTime() + electionTimeout.toNanos();
+        }
+    }
+
+    @Override
+    public void send(Object request, InvokeCallback callback, long timeoutMillis, PeerClient.Sender connection)
+            throws RemotingException {
+        if (!(request instanceof RequestVoteRequest vote)) {
+            connection.send(request, callback, timeoutMillis);
+            return;
+        }
+        recordRequest(vote);
+        try {
+            connection.send(
+                    vote,
+                    new RecordingCallback(vote, callback),
+                    vote.getPreVote() ? timeoutMillis : electionTimeout.toMillis() * TIMEOUTS_PER_VOTE);
+        } catch (RemotingException notSent) {
+            recordEnd(vote, false);
+            throw notSent;
+        }
+    }
+
+    private synchronized void recordRequest(RequestVoteRequest request) {
+        if (request.getPreVote()) {
+            silent.put(request.getPeerId(), request.getTerm());
+        } else {
+            candidateTerm = request.getTerm();
+            voting.put(request.getPeerId(), request.getTerm());
+        }
+    }
+
+    private synchronized void recordEnd(RequestVoteRequest request, boolean hasResponse) {
+        if (!request.getPreVote()) {
+            voting.remove(request.getPeerId(), request.getTerm());
+        } else if (hasResponse) {
+            silent.remove(request.getPeerId(), request.getTerm());
+        }
+    }
+
+    private final class RecordingCallback implements InvokeCallback {
+
+        private final RequestVoteRequest request;
+        private final InvokeCallback callback;
+
+        RecordingCallback(RequestVoteRequest request, InvokeCallback callback) {
+            this.request = request;
+            this.callback = callback;
+        }
+
+        /** The response to a pre-vote may begin the candidacy, which must not end before JRaft has counted a vote. */
+        @Override
+        public void complete(@Nullable Object response, @Nullable Throwable failure) {
+            if (request.getPreVote()) {
+                recordEnd(request, failure == null);
+                callback.complete(response, failure);
+                return;
+            }
+            try {
+                callback.complete(response, failure);
+            } finally {
+                recordEnd(request, failure == null);
+            }
+        }
+
+        @Override
+        public Executor executor() {
+            return callback.executor();
+        }
+    }
+}
