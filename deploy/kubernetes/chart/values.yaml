@@ -44,6 +44,8 @@ zones: true
 
 # Port for DNS (docs/guide/dns.md) of the pods and the Service, above 1023; 0: no DNS.
 dnsPort: 0
+# An upgrade that sets or changes the DNS port needs --force. To confirm that, set this to the number in the message.
+forcedUpgrade: 0
 # Domain of the Kubernetes cluster, for the names in cert-manager's certificate.
 clusterDomain: cluster.local
 

@@ -88,3 +88,22 @@ stop the ready one without a look at this one.
 {{- end }}
 {{- $overlooked }}
 {{- end }}
+
+{{- /*
+Takes the running Service and the DNS port to set. Returns "true" if a patch would add that port for UDP only: it tells
+ports apart by their number. Server-side apply also uses the protocol.
+*/}}
+{{- define "coordinator.losesDnsPort" -}}
+{{- $loses := and .service .port }}
+{{- range dig "spec" "ports" list .service }}
+{{- if eq (int .port) (int $.port) }}
+{{- $loses = false }}
+{{- end }}
+{{- end }}
+{{- range dig "metadata" "managedFields" list .service }}
+{{- if and (eq .manager "helm") (eq .operation "Apply") }}
+{{- $loses = false }}
+{{- end }}
+{{- end }}
+{{- if $loses }}true{{ end }}
+{{- end }}

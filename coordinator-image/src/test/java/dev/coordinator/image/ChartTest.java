@@ -238,6 +238,41 @@ final class ChartTest {
                 .hasMessageContaining("from 1024 to 65535, not 53");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            7453 | {spec: {ports: [{port: 7400}]}}                                                        | true
+            7454 | {spec: {ports: [{port: 7453}, {port: 7453}]}}                                          | true
+            7453 | {spec: {ports: [{port: 7400}, {port: 7453}, {port: 7453}]}}                            | false
+            7453 | {metadata: {managedFields: [{manager: helm, operation: Update}]}, spec: {ports: []}}   | true
+            7453 | {metadata: {managedFields: [{manager: helm, operation: Apply}]}, spec: {ports: []}}    | false
+            7453 | {}                                                                                     | false
+            """)
+    void upgradeIsRefusedIfItWouldAddTheDnsPortForUdpOnly(
+            int port, String service, boolean refused, @TempDir Path chart) throws IOException {
+        Path templates = Files.createDirectories(chart.resolve("templates"));
+        for (String file : List.of("Chart.yaml", "templates/_helpers.tpl")) {
+            Files.copy(CHART.resolve(file), chart.resolve(file));
+        }
+        // Values stand in for the cluster. With a lookup, Helm would connect to that of the developer.
+        String check = Files.readString(CHART.resolve("templates/upgrade-check.yaml"))
+                .replace(".Release.IsUpgrade", "true")
+                .replaceAll("lookup \"v1\" \"Service\"[^)]*", ".Values.running")
+                .replaceAll("lookup \"[^|]*?(?= \\||\\) }})", "dict");
+        assertThat(check).doesNotContain("lookup");
+        Files.writeString(templates.resolve("check.yaml"), check);
+        Files.writeString(chart.resolve("values.yaml"), "dnsPort: %d\nrunning: %s".formatted(port, service));
+
+        if (refused) {
+            assertThatThrownBy(() -> new Helm(chart).template().call())
+                    .hasMessageContainingAll("DNS port " + port, "--force --set forcedUpgrade=1");
+        }
+        assertThat(new Helm(chart)
+                        .template()
+                        .set("forcedUpgrade", refused ? 1 : 0)
+                        .call())
+                .isBlank();
+    }
+
     /** A letter for each pod: ready, unready, missing or terminating. */
     @ParameterizedTest
     @CsvSource({"rrr,", "urr,0", "rmr,1", "trr,0", "rru,", "rrruu,", "uuu,", "rurru,1"})
