@@ -137,6 +137,20 @@ final class FloatingIpIT {
     }
 
     @Test
+    void programReceivesSignalsAlsoWithAnOlderEnv() throws Exception {
+        Path older = Files.createDirectories(folder.resolve("older"));
+        Path env = Files.writeString(older.resolve("env"), "#!/bin/sh\nexit 125\n");
+        assertThat(env.toFile().setExecutable(true)).isTrue();
+
+        String output = neighbour.run(
+                "PATH='%s':$PATH COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 '%s' %s/24 br0 sh -c '%s' || echo status $?"
+                        .formatted(older, SCRIPT, ADDRESS, "trap \"exit 7\" INT; kill -s INT $$"));
+
+        assertThat(output).contains("status 7");
+        assertThat(neighbour.hasAddress(ADDRESS)).isFalse();
+    }
+
+    @Test
     void scriptThatWasSuspendedWhileItWaitedWaitsAgain() throws Exception {
         // The first pause of the script outlasts its wait. The second one shows the addresses, and ends it.
         Path suspending = Files.writeString(folder.resolve("suspending.sh"), """
