@@ -62,6 +62,8 @@ enum Fault {
     WIPED_DISK(Kind.PROCEDURE, 12, DiskFaults::wipe),
     /** The disk is reset to an earlier state. The node catches up, or stops and is replaced. */
     RESTORED_DISK(Kind.PROCEDURE, 10, DiskFaults::restore),
+    /** Each sync of the followers needs a second, and the leader is killed. They must elect another. */
+    SLOW_ELECTION(Kind.PROCEDURE, 15, NodeFaults::electOnSlowDisks),
     LEADERSHIP_TRANSFER(Kind.PROCEDURE, 2, Procedures::transferLeadership),
     /** The leader is removed, and added again without data. */
     MEMBERSHIP_CHANGE(Kind.PROCEDURE, 10, Procedures::removeAndAdd),
@@ -117,6 +119,6 @@ enum Fault {
     }
 
     boolean needsDebugger() {
-        return this == SLOW_DISK || this == HUNG_DISK || this == BLOCKED_APPLY_THREAD;
+        return this == SLOW_DISK || this == HUNG_DISK || this == BLOCKED_APPLY_THREAD || this == SLOW_ELECTION;
     }
 }

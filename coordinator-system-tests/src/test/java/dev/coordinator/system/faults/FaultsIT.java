@@ -34,6 +34,7 @@ final class FaultsIT {
             DELAY+BRIDGE:2
             CONNECTION_STORM+MUTE_LEADER:2
             DELAY+GREY_LEADER:2
+            SLOW_ELECTION:0
             BLOCKED_OUTPUT:0
             MEMBERSHIP_CHANGE:0
             KILL_PRIMARY+KILL_LEADER:1

@@ -9,6 +9,7 @@ import dev.coordinator.system.faults.check.LeaseChecks;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.NodeRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ final class NodeFaults {
 
     /** More than two clocks can differ by rounding. */
     private static final long ROUNDING_MILLIS = 10;
+
+    /** The promised 15 s, and as much again for the round that a pause of a loaded machine can cost. */
+    private static final Duration SLOW_ELECTION_BOUND = Duration.ofSeconds(30);
 
     private NodeFaults() {}
 
@@ -94,6 +98,31 @@ final class NodeFaults {
             Threads.waitFor("a call that is held up", () -> holder.calls() > 0);
             holder.close();
         };
+    }
+
+    /** Returns when there is a new leader. */
+    static AutoCloseable electOnSlowDisks(Stage stage) throws Exception {
+        int leader = stage.leader();
+        List<Integer> survivors = stage.others(List.of(leader));
+        stage.impair(stage.all);
+        List<ThreadHolder> disks = new ArrayList<>();
+        try {
+            for (int node : survivors) {
+                disks.add(stage.patients.get(node).delaySyncs(Duration.ofSeconds(1)));
+            }
+            kill(stage, List.of(leader));
+            long killed = System.nanoTime();
+            Threads.awaiting("a leader on slow disks")
+                    .atMost(SLOW_ELECTION_BOUND)
+                    .until(() -> survivors.stream()
+                            .flatMap(node -> stage.nodes.status(node).stream())
+                            .anyMatch(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER));
+            stage.note("a leader on slow disks after %d ms".formatted((System.nanoTime() - killed) / 1_000_000));
+            Threads.waitFor("a sync that is held up", () -> disks.stream().anyMatch(disk -> disk.calls() > 0));
+        } finally {
+            disks.forEach(ThreadHolder::close);
+        }
+        return Fault.NOTHING;
     }
 
     /** Of all nodes, because only the leader logs grants. They must continue to serve. */

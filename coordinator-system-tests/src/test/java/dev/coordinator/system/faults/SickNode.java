@@ -68,6 +68,11 @@ final class SickNode {
         };
     }
 
+    /** Delays each sync, of which a write of term or vote has two. */
+    ThreadHolder delaySyncs(Duration delay) throws IOException {
+        return hold(delay, LOG_WRITE, "sun.nio.ch.FileChannelImpl#force");
+    }
+
     private ThreadHolder hold(Duration delay, String... methods) throws IOException {
         return new ThreadHolder(host, debuggerPort, delay, methods);
     }
