@@ -179,7 +179,7 @@ class PoolCommandsIT {
     @RunsCommands("pool delete")
     void aPoolIsDeletedAfterItsNameIsTyped() throws Exception {
         startPool("obsolete");
-        List<Typed> confirmed = List.of(new Typed("obsolete", "obsolete\n"));
+        List<Typed> confirmed = List.of(new Typed("to continue:", "obsolete\n"));
 
         TerminalResult seen = cli.runTyping(confirmed, COLUMNS, "pool", "delete", "obsolete", "--timeout", "30s");
 
