@@ -42,7 +42,8 @@ final class OnePrimaryIT {
 
     @BeforeEach
     void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).withTls(new TestAuthority("An authority")).start(folder);
+        nodes = ClusterSpec.nodes(3).withTls(new TestAuthority("An authority")).launch(folder);
+        nodes.awaitLeader();
     }
 
     @AfterEach

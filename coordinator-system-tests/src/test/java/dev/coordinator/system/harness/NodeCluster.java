@@ -19,11 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Real nodes, as a {@link ClusterSpec} describes them, and those that join. They are numbered from 0. */
 public final class NodeCluster {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The start of three JVMs needs tens of seconds of processor time, and a busy machine gives it a small share. */
+    private static final Duration STARTUP_PATIENCE = Duration.ofMinutes(5);
 
     private final ClusterSpec spec;
     private final ClusterFiles files;
@@ -143,11 +147,27 @@ public final class NodeCluster {
 
     /** The node that leads according to all running nodes. */
     public int awaitLeader() {
-        return await("a leader")
-                .atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .until(this::leader, Optional::isPresent)
-                .orElseThrow();
+        try {
+            return await("a leader")
+                    .atMost(STARTUP_PATIENCE)
+                    .until(this::leader, Optional::isPresent)
+                    .orElseThrow();
+        } catch (ConditionTimeoutException timeout) {
+            throw new ConditionTimeoutException("The nodes agree on no leader." + outputOfNodes(), timeout);
+        }
+    }
+
+    private String outputOfNodes() {
+        StringBuilder text = new StringBuilder();
+        for (TestNode node : nodes) {
+            text.append("\n").append(node.log()).append(node.isAlive() ? ", running:\n" : ", ended:\n");
+            try {
+                text.append(node.output());
+            } catch (IOException unreadable) {
+                text.append(unreadable);
+            }
+        }
+        return text.toString();
     }
 
     private Optional<Integer> leader() {
