@@ -32,6 +32,11 @@
       <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-gateway</artifactId>
     </dependency>
+    <!-- For "coordctl agent", which asks the kernel about processes. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
@@ -155,6 +160,17 @@
                   </includes>
                 </filter>
                 <filter>
+                  <!-- Without the native libraries of other platforms. -->
+                  <artifact>net.java.dev.jna:jna</artifact>
+                  <includes>
+                    <include>com/sun/jna/*.class</include>
+                    <include>com/sun/jna/internal/*</include>
+                    <include>com/sun/jna/ptr/*</include>
+                    <include>com/sun/jna/linux-x86-64/*</include>
+                    <include>com/sun/jna/linux-aarch64/*</include>
+                  </includes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <!-- Metadata that is wrong in the combined jar. -->
@@ -177,6 +193,10 @@
                   <mainClass>dev.coordinator.cli.Coordctl</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
+                    <!-- The agent needs the descriptor of a socket to ask which process has connected. -->
+                    <Add-Exports>java.base/sun.nio.ch</Add-Exports>
+                    <!-- Java 24 and later warn about JNA without it. -->
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Title>coordctl</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>

@@ -32,11 +32,17 @@ final class Agent implements AutoCloseable {
     private final UpstreamConnection upstreamConnection;
     private final SharedSession session;
     private final LocalSessions sessions;
+    private final ProcessWatches processWatches;
     private final AgentListeners listeners;
     private final NodeCalls nodeCalls;
 
     private Agent(
-            Time time, EventLoops loops, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+            Time time,
+            EventLoops loops,
+            UpstreamConfig upstream,
+            ListenAddresses addresses,
+            ProcessMonitor monitor,
+            Consumer<String> reporter)
             throws IOException {
         this.loops = loops;
         loop = loops.group().next();
@@ -47,11 +53,12 @@ final class Agent implements AutoCloseable {
         sessions = new LocalSessions(loop);
         session = new SharedSession(timer, upstreamConnection, sessions);
         AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
+        processWatches = new ProcessWatches(monitor, timer, upstreamConnection, reporter);
         listeners = AgentListeners.open(
                 time,
                 addresses,
-                loops,
-                new CallRouter(lease, upstreamConnection),
+                loops.withUnixConnectionListener(processWatches::connected),
+                new CallRouter(lease, upstreamConnection, new ProcessWatchInterceptor(processWatches)),
                 new PoolWatches(timer, upstreamConnection).longPolls(),
                 healthRoutes(upstreamConnection));
     }
@@ -72,15 +79,22 @@ final class Agent implements AutoCloseable {
     /**
      * Opens the listeners and serves requests.
      *
-     * @param reporter receives a message when the connection to the cluster changes
+     * @param monitor the agent closes it
+     * @param reporter receives messages about the connection to the cluster, and about watched processes
      * @throws IOException when a listener can't be opened; the message says which and why
      */
-    static Agent start(Time time, UpstreamConfig upstream, ListenAddresses addresses, Consumer<String> reporter)
+    static Agent start(
+            Time time,
+            UpstreamConfig upstream,
+            ListenAddresses addresses,
+            ProcessMonitor monitor,
+            Consumer<String> reporter)
             throws IOException {
         EventLoops loops = EventLoops.start("api");
         try {
-            return new Agent(time, loops, upstream, addresses, reporter);
+            return new Agent(time, loops, upstream, addresses, monitor, reporter);
         } catch (IOException | RuntimeException e) {
+            monitor.close();
             loops.stop(STOP_MILLIS);
             throw e;
         }
@@ -127,6 +141,7 @@ final class Agent implements AutoCloseable {
         }
         loop.execute(sessions::onSessionEnded);
         listeners.close(GRACE);
+        processWatches.close();
         List<ManagedChannel> channels = loop.submit(() -> {
                     session.close();
                     return upstreamConnection.close();

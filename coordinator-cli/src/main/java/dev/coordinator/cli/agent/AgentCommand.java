@@ -131,6 +131,7 @@ public final class AgentCommand extends CliCommand {
                                 context.token(),
                                 cluster.timeout()),
                         addresses,
+                        processMonitor(),
                         this::report)) {
             addresses.grpcSocket().ifPresent(address -> report("listening for gRPC on " + address));
             addresses.httpSocket().ifPresent(address -> report("listening for HTTP on " + address));
@@ -145,6 +146,12 @@ public final class AgentCommand extends CliCommand {
             return ExitStatus.FAILED.code();
         }
         return ExitStatus.OK.code();
+    }
+
+    private ProcessMonitor processMonitor() {
+        return sockets == null
+                ? new ProcessMonitor.Unavailable("the agent has no Unix domain socket: start it with --sockets")
+                : PidfdMonitor.start(sockets, this::report);
     }
 
     /** Not all agents begin at the first node. */

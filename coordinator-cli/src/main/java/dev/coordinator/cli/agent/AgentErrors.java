@@ -44,6 +44,15 @@ final class AgentErrors {
         return status(Code.UNAVAILABLE, "NODE_STOPPING", "the agent has lost its node; open another stream", 0);
     }
 
+    /** The process that has connected has exited before the agent could watch it. */
+    static Status senderGone() {
+        return status(
+                Code.UNAVAILABLE,
+                "NO_COORDINATOR",
+                "the process that opened this connection has exited. Nothing was sent, and it is safe to retry",
+                0);
+    }
+
     static Status overloaded(int max) {
         return status(
                 Code.RESOURCE_EXHAUSTED,

@@ -113,7 +113,8 @@ final class AgentListeners {
             UnixSocketFile made = UnixSocketFile.prepare(address);
             socketFile = Optional.of(made);
             serve(limited(loops.bindAddress(made))
-                    .channelFactory(loops.unixServerChannels(acceptLimiter))
+                    .channelFactory(loops.withUnixConnectionListener(CallerProcess::passToCalls)
+                            .unixServerChannels(acceptLimiter))
                     // The library sets it, but Unix domain sockets do not support it.
                     .withChildOption(ChannelOption.SO_KEEPALIVE, null));
             made.publish();

@@ -25,8 +25,10 @@ final class CallRouter extends HandlerRegistry {
 
     private final ServerServiceDefinition lease;
     private final UpstreamConnection upstream;
+    private final ProcessWatchInterceptor processWatches;
 
-    CallRouter(AgentLeaseService own, UpstreamConnection upstream) {
+    CallRouter(AgentLeaseService own, UpstreamConnection upstream, ProcessWatchInterceptor processWatches) {
+        this.processWatches = processWatches;
         this.lease = own.bindService();
         this.upstream = upstream;
     }
@@ -51,17 +53,17 @@ final class CallRouter extends HandlerRegistry {
      */
     private <Q, A> ServerMethodDefinition<Q, A> forAnonymousCallers(ServerMethodDefinition<Q, A> own) {
         ServerCallHandler<Q, A> forwarding = handlerFor(own.getMethodDescriptor());
-        return ServerMethodDefinition.create(
-                own.getMethodDescriptor(),
-                (call, headers) -> headers.containsKey(CallerHeaders.AUTHORIZATION)
-                        ? forwarding.startCall(call, headers)
-                        : own.getServerCallHandler().startCall(call, headers));
+        ServerCallHandler<Q, A> routing = (call, headers) -> headers.containsKey(CallerHeaders.AUTHORIZATION)
+                ? forwarding.startCall(call, headers)
+                : own.getServerCallHandler().startCall(call, headers);
+        return own.withServerCallHandler((call, headers) -> processWatches.interceptCall(call, headers, routing));
     }
 
     /** Returns a handler that forwards the calls of one method. */
     private <Q, A> ServerCallHandler<Q, A> handlerFor(MethodDescriptor<Q, A> method) {
         return (call, headers) -> {
             headers.discardAll(CallerHeaders.PEER);
+            headers.discardAll(CallerHeaders.PEER_PROCESS);
             headers.discardAll(CallerHeaders.LONG_POLL_INSTANCE);
             ProxiedCall<Q, A> proxiedCall = new ProxiedCall<>(method, call, headers);
             upstream.connect(proxiedCall::onConnected, why -> ErrorStatuses.close(call, why));

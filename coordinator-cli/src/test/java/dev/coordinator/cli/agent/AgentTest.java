@@ -20,9 +20,11 @@ import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
+import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.ProcessIdentity;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.ManagedChannel;
@@ -70,6 +72,50 @@ final class AgentTest {
     private final List<String> messages = new CopyOnWriteArrayList<>();
     private final HttpClient http =
             HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
+
+    private final BlockingQueue<Runnable> exits = new LinkedBlockingQueue<>();
+
+    /** Every peer is process 42. */
+    private final ProcessMonitor monitor = new ProcessMonitor() {
+        @Override
+        public int peerOf(io.netty.channel.Channel connection) {
+            return 42;
+        }
+
+        @Override
+        public Subscription watch(int pid, ProcessIdentity stated, Runnable onExit) {
+            exits.add(onExit);
+            return () -> {};
+        }
+
+        @Override
+        public void close() {}
+    };
+
+    @Test
+    void theExitOfAProcessWithASessionIsReportedAsALeave() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster());
+        BlockingQueue<LeaveRequest> leaves = new LinkedBlockingQueue<>();
+        cluster.node.answers(LeaseServiceGrpc.getLeaveMethod(), leave -> {
+            leaves.add(leave);
+            return LeaveResponse.getDefaultInstance();
+        });
+        agent(cluster.node.address());
+        BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
+        SessionRequest.Builder request = FakeCluster.firstCheckIn(1, "a").toBuilder();
+        request.getCheckInBuilder().getEndsWithProcessBuilder().setPid(42);
+
+        session(received).onNext(request.build());
+
+        assertThat(received.take().getCheckIn().getProcessWatch().getWatching()).isTrue();
+        assertThat(messages).contains("watching process 42 of instance a of pool billing");
+        assertThat(cluster.sessionRequests.get(0).getCheckIn().hasEndsWithProcess())
+                .isFalse();
+        exits.take().run();
+        assertThat(leaves.take())
+                .extracting(LeaveRequest::getIncarnation, LeaveRequest::getSeq, LeaveRequest::getProcessDied)
+                .containsExactly(9L, Long.MAX_VALUE, true);
+    }
 
     @AfterEach
     void close() throws Exception {
@@ -439,6 +485,7 @@ final class AgentTest {
                 time,
                 new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
                 listenAddresses,
+                monitor,
                 messages::add));
     }
 

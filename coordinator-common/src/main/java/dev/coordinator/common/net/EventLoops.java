@@ -2,6 +2,8 @@ package dev.coordinator.common.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -19,13 +21,19 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Event loops: the threads that serve network connections.
  *
  * @param isNative whether they use epoll, which is faster than the JDK's own selectors
+ * @param onUnixConnection receives each connection to a Unix domain socket, before anything is read from it
  */
-public record EventLoops(EventLoopGroup group, boolean isNative) {
+public record EventLoops(EventLoopGroup group, boolean isNative, Consumer<Channel> onUnixConnection) {
+
+    public EventLoops(EventLoopGroup group, boolean isNative) {
+        this(group, isNative, connection -> {});
+    }
 
     /** Starts one event loop for each processor, at least two. */
     public static EventLoops start(String name) {
@@ -38,6 +46,11 @@ public record EventLoops(EventLoopGroup group, boolean isNative) {
         return Epoll.isAvailable()
                 ? new EventLoops(new EpollEventLoopGroup(threads, named), true)
                 : new EventLoops(new NioEventLoopGroup(threads, named), false);
+    }
+
+    /** Returns the same threads, with another listener for connections to Unix domain sockets. */
+    public EventLoops withUnixConnectionListener(Consumer<Channel> listener) {
+        return new EventLoops(group, isNative, onUnixConnection.andThen(listener));
     }
 
     /** Returns a factory of client channels for TCP. */
@@ -57,9 +70,20 @@ public record EventLoops(EventLoopGroup group, boolean isNative) {
 
     /** Returns a factory of server channels for Unix domain sockets that limits connections. */
     public ChannelFactory<ServerChannel> unixServerChannels(ConnectionAcceptLimiter connectionAcceptLimiter) {
-        return limited(
+        ChannelFactory<ServerChannel> listener = limited(
                 connectionAcceptLimiter,
                 isNative ? EpollServerDomainSocketChannel::new : NioServerDomainSocketChannel::new);
+        return () -> {
+            ServerChannel channel = listener.newChannel();
+            channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+                    onUnixConnection.accept((Channel) accepted);
+                    ctx.fireChannelRead(accepted);
+                }
+            });
+            return channel;
+        };
     }
 
     private static ChannelFactory<ServerChannel> limited(

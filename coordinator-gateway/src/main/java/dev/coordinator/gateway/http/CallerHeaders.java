@@ -12,6 +12,10 @@ public final class CallerHeaders {
     public static final Metadata.Key<String> PEER =
             Metadata.Key.of("coordinator-http-peer", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Id of the client's process, for an agent's Unix domain socket. Accepted from the in-process channel only. */
+    public static final Metadata.Key<String> PEER_PROCESS =
+            Metadata.Key.of("coordinator-http-peer-process", Metadata.ASCII_STRING_MARSHALLER);
+
     /** Present if the caller of a check-in is prepared to wait for seconds, so that it may share a commit with others. */
     public static final Metadata.Key<String> PATIENT =
             Metadata.Key.of("coordinator-http-patient", Metadata.ASCII_STRING_MARSHALLER);
@@ -37,6 +41,7 @@ public final class CallerHeaders {
     static Metadata of(GatewayRequest gatewayRequest) {
         Metadata headers = new Metadata();
         headers.put(PEER, gatewayRequest.client().address());
+        gatewayRequest.client().pid().ifPresent(pid -> headers.put(PEER_PROCESS, Integer.toString(pid)));
         PresentedCertificate certificate = gatewayRequest.client().certificate();
         certificate.names().forEach(name -> headers.put(CERTIFICATE_NAME, name));
         headers.put(CERTIFICATE_END, Long.toString(certificate.expiresAtMillis()));

@@ -3,6 +3,7 @@ package dev.coordinator.gateway.http;
 import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.common.net.PeerProcess;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Dispatcher of HTTP requests to their routes. Counts connections and rejections. */
 final class RequestDispatcher {
@@ -53,16 +55,17 @@ final class RequestDispatcher {
      *
      * @param address address of the client without the port, or the text for Unix domain sockets
      * @param certificate that the client has presented
+     * @param pid of its process, if the listener has asked the kernel for it
      */
-    record Client(String address, boolean overTls, PresentedCertificate certificate) {}
+    record Client(String address, boolean overTls, PresentedCertificate certificate, OptionalInt pid) {}
 
     /** Returns the client of a connection. Call it after the TLS handshake. */
     Client client(Channel channel) {
         String address = RemoteAddress.of(channel.remoteAddress());
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null
-                ? new Client(address, false, PresentedCertificate.NONE)
-                : new Client(address, true, tlsFrontend.certificate(tls.engine().getSession()));
+                ? new Client(address, false, PresentedCertificate.NONE, PeerProcess.of(channel))
+                : new Client(address, true, tlsFrontend.certificate(tls.engine().getSession()), OptionalInt.empty());
     }
 
     /**
