@@ -97,7 +97,7 @@ final class CheckInHandler implements Route.Handler {
         void begin() {
             longPolls.add(longPoll);
             Metadata headers = CallerHeaders.of(gatewayRequest);
-            if (maxWaitMillis >= PATIENT_MILLIS && !checkIn.getRelease() && !checkIn.hasCheckpointWrite()) {
+            if (maxWaitMillis >= PATIENT_MILLIS && isRoutine(checkIn)) {
                 headers.put(CallerHeaders.PATIENT, "");
             }
             Runnable cancel = RpcHandler.call(
@@ -113,6 +113,14 @@ final class CheckInHandler implements Route.Handler {
                     cancel.run();
                 });
             }
+        }
+
+        /** Whether a check-in may wait to share a commit: no handover, restart or write waits for it. */
+        private static boolean isRoutine(CheckInRequest checkIn) {
+            return !checkIn.getRelease()
+                    && !checkIn.hasCheckpointWrite()
+                    && checkIn.getSupersedesCount() == 0
+                    && checkIn.getNonce() == 0;
         }
 
         private void checkInAnswered(CheckInResponse response) {
