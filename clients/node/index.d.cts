@@ -1,3 +1,7 @@
+/** Why work must stop. */
+export type StopReason =
+  | 'STEP_DOWN' | 'LEASE_ENDED' | 'EPOCH_ENDED' | 'NO_PROGRESS' | 'UNELECTABLE' | 'CLOSED' | 'SUPERSEDED' | 'RELEASED';
+
 /** The right to work as primary. */
 export interface Lease {
   /** Fencing token: pass it to everything that the work writes. */
@@ -9,6 +13,8 @@ export interface Lease {
   readonly signal: AbortSignal;
   /** The same as `signal.aborted`. Needs no network. */
   mustStop(): boolean;
+  /** Why the work must stop; null while it may continue. */
+  stopReason(): StopReason | null;
   /** Reports that the work advances: the member's `progressDeadlineMs` begins again. Needs no network. */
   progress(): void;
   /**
@@ -86,6 +92,8 @@ export interface MemberOptions extends Attributes {
   leaseTtlMs?: number;
   /** Each pool prefers another instance, so that primaries spread. A higher priority, from -999 to 999, still wins. */
   spread?: boolean;
+  /** The agent at `unix:PATH` ends the lease as soon as this process has exited. No child process may work on then. */
+  endsWithProcess?: boolean;
   /** For development: there is no cluster, and every instance is primary. */
   standalone?: boolean;
   /** Paths of PEM files, and of a file with an access token. They are read again for every request. */
@@ -97,7 +105,7 @@ export interface MemberOptions extends Attributes {
    * Default: standard error, without blocking. While another logger blocks, as `console` does on a paused terminal, the
    * event loop stands still, and no signal is aborted.
    */
-  logger?: Pick<Console, 'info' | 'warn'>;
+  logger?: Pick<Console, 'info' | 'warn'> | Pick<Console, 'log' | 'warn'>;
 }
 
 /**
@@ -115,8 +123,11 @@ export class Member implements AsyncIterable<Lease> {
    * logged instead, and the work runs again after a rest or on another instance.
    */
   run(work: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
-  /** Stops the work, releases the lease and ends the loop. */
-  leave(): void;
+  /**
+   * Stops the work, releases the lease and ends the loop. Resolves when that is done; inside the work of run(), at once.
+   * For the body of a `for await` loop, which may be the caller, it waits for ten seconds at most.
+   */
+  leave(): Promise<void>;
   /** The role of this instance, the primary, and why check-ins fail. Needs no network. */
   get status(): Status;
   /** The primary of the pool with its address. */

@@ -1,1 +1,3 @@
+import './lib/import-builtins.mjs';
+
 export { CheckpointError, Member, RejectedError, SupersededError } from './index.cjs';

@@ -44,7 +44,10 @@ function changed(values, changes) {
       const rule = '1 to 128 of [A-Za-z0-9._:/-]';
       throw new CheckpointError('INVALID', `the name of a checkpoint must be ${rule}, was '${name.slice(0, 200)}'`);
     }
-    if (value !== null && (typeof value !== 'string' || /\p{Cs}/u.test(value))) {
+    if (value !== null && typeof value !== 'string') {
+      throw new CheckpointError('INVALID', `checkpoint ${name} must be a string, was of type ${typeof value}`);
+    }
+    if (value !== null && /\p{Cs}/u.test(value)) {
       throw new CheckpointError('INVALID', `checkpoint ${name} must be valid Unicode text, was '${String(value).slice(0, 200)}'`);
     }
   }

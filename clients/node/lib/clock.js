@@ -1,6 +1,6 @@
 'use strict';
 
-const { openSync, readSync } = require('node:fs');
+const { openSync, readSync } = require('./builtins.js').fs;
 
 const NOISE = 50; // time between the readings of the two clocks
 

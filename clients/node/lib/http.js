@@ -1,9 +1,9 @@
 'use strict';
 
-const { readFile } = require('node:fs/promises');
-const http = require('node:http');
-const https = require('node:https');
-const { isIP } = require('node:net');
+const { readFile } = require('./builtins.js').fs.promises;
+const { http, https } = require('./builtins.js');
+const { isIP } = require('./builtins.js').net;
+const { isSocket, notHttp, socketPath } = require('./endpoints.js');
 const { ConnectionClosedError } = require('./state-machine.js');
 
 const MAX_RESPONSE = 1 << 20;
@@ -58,11 +58,12 @@ async function send(request, files, signal, connection = new Connection()) {
   const body = JSON.stringify(request.body);
   const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) };
   if (token) headers.Authorization = `Bearer ${token}`;
-  const url = new URL(request.node + request.path);
+  const local = isSocket(request.node) ? { socketPath: socketPath(request.node) } : null;
+  const url = new URL((local ? 'http://localhost' : request.node) + request.path);
   return new Promise((resolve, reject) => {
     let responds = false;
     const call = (url.protocol === 'https:' ? https : http).request(
-      url, { method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal },
+      url, { ...local, method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal },
       (response) => {
         const { socket, statusCode } = response;
         let text = '';
@@ -84,7 +85,8 @@ async function send(request, files, signal, connection = new Connection()) {
     );
     call.on('error', (error) => {
       const closed = !responds && connection.used.has(call.socket) && ['ECONNRESET', 'EPIPE'].includes(error.code);
-      reject(closed ? new ConnectionClosedError() : error);
+      if (error.code === 'HPE_INVALID_CONSTANT') reject(new Error(notHttp(request.node)));
+      else reject(closed ? new ConnectionClosedError() : error);
     });
     call.end(body);
   });

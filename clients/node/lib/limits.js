@@ -1,7 +1,7 @@
 // Limits of the fields of a check-in. A value outside of them could never be accepted.
 'use strict';
 
-const { createHash } = require('node:crypto');
+const { createHash } = require('./builtins.js').crypto;
 
 const MAX_TEXT = 256;
 

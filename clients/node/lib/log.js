@@ -1,8 +1,8 @@
 'use strict';
 
-const { writeFile } = require('node:fs');
-const { setImmediate: turn, setTimeout: sleep } = require('node:timers/promises');
-const { format } = require('node:util');
+const { writeFile } = require('./builtins.js').fs;
+const { setImmediate: turn, setTimeout: sleep } = require('./builtins.js').timers;
+const { format } = require('./builtins.js').util;
 
 const PATIENCE = 100; // ms; keeps the order of the log and of what the work prints
 const MAX_WAITING = 100; // further lines are lost

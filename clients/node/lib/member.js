@@ -1,31 +1,32 @@
 // The public classes. index.d.cts describes them.
 'use strict';
 
-const { randomBytes } = require('node:crypto');
-const { setTimeout: sleep } = require('node:timers/promises');
-const { isDeepStrictEqual } = require('node:util');
+const { AsyncLocalStorage } = require('./builtins.js').asyncHooks;
+const { randomBytes } = require('./builtins.js').crypto;
+const { setTimeout: sleep } = require('./builtins.js').timers;
+const { isDeepStrictEqual } = require('./builtins.js').util;
 const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
+const { endpoints } = require('./endpoints.js');
 const { Connection, send } = require('./http.js');
 const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority } = require('./limits.js');
 const { flush, standardError } = require('./log.js');
+const { processIdentity, ProcessWatch } = require('./process.js');
 const { standaloneNode } = require('./standalone.js');
 const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
-/**
- * @typedef {object} Grant
- * @property {number} epoch
- * @property {number} end
- * @property {number} stalls
- * @property {boolean} stopped
- * @property {string} signedToken
- * @property {Checkpoints} checkpoints
- * @property {(now: number) => boolean} mustStop
- * @property {(now: number) => void} progress
- */
+/** @import { Grant } from './grant.js' */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
+const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop, which may be its caller
+const OPTIONS = [
+  'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
+  'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess',
+];
+
+/** @type {import('node:async_hooks').AsyncLocalStorage<Lease>} the lease of the work that the caller is part of */
+const currentLease = new AsyncLocalStorage();
 
 class SupersededError extends Error {
   name = 'SupersededError';
@@ -47,6 +48,10 @@ class Member {
   #connection = new Connection();
   #leaving = false;
   #started = false;
+  #ended = Promise.resolve(); // when the work has stopped and the pool is left
+  /** @type {Lease | null} */
+  #running = null; // of the work that run() has called
+  #usesRun = false;
   #failure = ''; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
@@ -61,8 +66,7 @@ class Member {
     const { nodes = [], ca, certificate, key, tokenFile, logger = standardError } = options;
     const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false, leaseTtlMs, spread = false } = options;
     this.#name = `${pool}/${instance}`;
-    const urls = [nodes].flat().join(' ') || process.env.COORDINATOR_URLS || 'localhost:7402';
-    this.#nodes = nodeUrls(urls, ca || certificate || key ? 'https' : 'http');
+    this.#nodes = endpoints(nodes, ca || certificate || key ? 'https' : 'http');
     if (!pool || !instance || !this.#nodes.length) {
       throw new TypeError('a member needs a pool, an instance and the URL of a node');
     }
@@ -83,12 +87,25 @@ class Member {
     // The text 'false' would make every instance primary.
     check(typeof standalone === 'boolean', 'standalone', 'a boolean', standalone);
     const incarnation = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n; // identifies this run
+    const { endsWithProcess = false } = options;
+    check(typeof endsWithProcess === 'boolean', 'endsWithProcess', 'a boolean', endsWithProcess);
+    const methods = /** @type {Record<string, (...line: unknown[]) => unknown>} */ (logger ?? {});
+    const info = typeof methods.info === 'function' ? 'info' : 'log';
+    check(typeof methods[info] === 'function', 'logger', 'an object with warn() and info() or log()', typeof logger);
     // The logger of an application can block. So it is called after the signals have been aborted.
     /** @type {(level: 'info' | 'warn') => (...line: unknown[]) => unknown} */
-    const later = (level) => (...line) => setImmediate(() => logger[level](...line));
+    const later = (level) => (...line) => setImmediate(async () => {
+      try {
+        await methods[level === 'warn' && methods.warn ? level : info](...line);
+      } catch {
+        standardError[level](...line); // no caller could catch it
+      }
+    });
     this.#logger = { info: later('info'), warn: later('warn') };
     this.#machine = new MembershipStateMachine(
       pool, instance, this.#nodes, incarnation, attributes, this.#logger, Number(progressDeadlineMs));
+    this.#warnOfUnknown(options, OPTIONS);
+    if (endsWithProcess && !standalone) this.#machine.processWatch = new ProcessWatch(this.#name, processIdentity(), this.#logger);
     this.#files = { ca, certificate, key, tokenFile };
     this.#standalone = standalone ? standaloneNode(String(instance)) : null;
   }
@@ -100,6 +117,7 @@ class Member {
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
     else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
     const checkIns = this.#checkIn();
+    this.#ended = checkIns.then(flush);
     try {
       while (!this.#leaving && !this.#machine.over) {
         await flush(); // before the work begins
@@ -134,10 +152,15 @@ class Member {
    * @param {{ retry?: boolean }} options
    * @returns {Promise<void>}
    */
-  async run(work, { retry = false } = {}) {
+  async run(work, options = {}) {
+    const { retry = false } = options;
+    check(typeof work === 'function', 'the work', 'a function', work);
+    this.#warnOfUnknown(options, ['retry']);
+    this.#usesRun = true;
     for await (const lease of this) {
       try {
-        await work(lease);
+        this.#running = lease;
+        await currentLease.run(lease, work, lease);
       } catch (error) {
         if (lease.mustStop()) {
           const aborted = /** @type {Error | undefined} */ (error)?.name === 'AbortError';
@@ -147,14 +170,20 @@ class Member {
         this.#failure = String(error) || 'an error';
         if (!retry) throw error;
         this.#logger.warn(`${this.#name}: the error of the work:`, error);
+      } finally {
+        this.#running = null;
       }
     }
   }
 
+  /** @returns {Promise<void>} */
   leave() {
     this.#leaving = true;
     this.#machine.leave(this.#clock());
     this.#wake();
+    if (currentLease.getStore() === this.#running) return Promise.resolve(); // the work must not wait for itself
+    if (this.#usesRun || !this.#grant) return this.#ended;
+    return Promise.race([this.#ended, sleep(LOOP_PATIENCE, undefined, { ref: false })]);
   }
 
   /** @returns {Status} */
@@ -190,8 +219,20 @@ class Member {
 
   /** @param {Attributes} attributes */
   update(attributes) {
+    this.#warnOfUnknown(attributes, ['address', 'priority', 'labels']);
     this.#machine.update(this.#clock(), this.#checkedAttributes(attributes));
     this.#wake();
+  }
+
+  /**
+   * Only warns, because programs with such a mistake may work.
+   *
+   * @param {object} options
+   * @param {string[]} known
+   */
+  #warnOfUnknown(options, known) {
+    const unknown = Object.keys(options).filter((name) => !known.includes(name));
+    if (unknown.length) this.#logger.warn(`${this.#name}: ignores ${unknown.join(', ')}; the options are ${known.join(', ')}`);
   }
 
   /**
@@ -220,6 +261,7 @@ class Member {
       epoch: grant.epoch,
       signal: exact(stop, mustStop),
       mustStop,
+      stopReason: () => grant.stopReason(this.#clock()),
       progress: () => grant.progress(this.#clock()),
       signedToken: () => (!grant.stopped && this.#clock() < grant.end && grant.signedToken) || undefined,
       get checkpoints() {
@@ -331,25 +373,6 @@ function exact(stop, mustStop) {
   return Object.defineProperties(signal, {
     aborted: { get: aborted },
     throwIfAborted: { value: () => aborted() && AbortSignal.prototype.throwIfAborted.call(signal) },
-  });
-}
-
-/**
- * Parses a list of URLs, separated by commas or spaces. The scheme may be omitted; https admits no other.
- *
- * @param {string} text
- * @param {string} scheme
- * @returns {string[]}
- */
-function nodeUrls(text, scheme) {
-  const urls = text.split(/[,"'\s]+/).map((url) => url.replace(/\/+$/, '')).filter((url) => url);
-  return urls.map((url) => {
-    const whole = url.includes('://') ? url : `${scheme}://${url}`;
-    if (!/^https?:\/\/[^/@]+(\/[^@]*)?$/i.test(whole) || (scheme === 'https' && !/^https:/i.test(whole))) {
-      // Without a password, because URLs are logged.
-      throw new TypeError(`the URL of a node is ${scheme}://HOST:PORT, not ${whole.split('@').pop()}`);
-    }
-    return whole;
   });
 }
 

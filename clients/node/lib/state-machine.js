@@ -4,7 +4,9 @@
 
 'use strict';
 
-const { CheckpointQueue, tooLate } = require('./checkpoints.js');
+const { tooLate } = require('./checkpoints.js');
+const { isSocket } = require('./endpoints.js');
+const { checkpointsOf, Grant } = require('./grant.js');
 const { shortened } = require('./limits.js');
 
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
@@ -13,6 +15,8 @@ const MIN_PAUSE = 50, MAX_PAUSE = 5_000; // between attempts while no node respo
 const MAX_RETRY_AFTER = 30_000;
 const STANDBY_PAUSE = 1_000; // between two check-ins that wait at a node for news
 const LEAVE_PATIENCE = 5_000; // enough for the nodes to elect a leader
+const LEAVE_TIMEOUT = 2_000; // for one node, if there are others to try
+const AGENT_PAUSE = 250; // between attempts while the socket of an agent is closed
 const TRANSIENT = [408, 429, 500, 502, 503, 504];
 const MIN_WAIT = 100, MAX_WAIT = 16_000; // of a long poll
 const SHORT_WAITS = 3_600_000; // how long polls stay shorter after a proxy has ended one
@@ -22,42 +26,11 @@ const MIN_RETURN = 120_000, MAX_RETURN = 600_000; // until the first node is tri
 const RETURN_TIMEOUT = 2_000;
 const MAX_REST = 15_000;
 const OLD_NODES = 60_000; // how long no lease is stated after a node has rejected that field
+const ACCEPTED = ['ROLE_PRIMARY', 'ROLE_DRAINING', 'ROLE_STANDBY', 'ROLE_UNELECTABLE'];
 const MAX_NOTICES = 100;
 
 /** A connection that had served earlier requests was closed without a response, as proxies do. */
 class ConnectionClosedError extends Error {}
-
-/** One grant of the lease. Once it has ended it never returns. */
-class Grant {
-  stop = false; // the work was asked to stop
-  stopped = false;
-  signedToken = '';
-  checkpoints = checkpointsOf({});
-  writes = new CheckpointQueue();
-  releases = false; // the work has ended without having been asked to
-  replacedEnd = 0; // `end` before another run replaced this one; the cluster still accepts its writes
-  #progressDeadline;
-
-  constructor(epoch, begin, end, progressDeadline) {
-    this.epoch = epoch;
-    this.begin = begin;
-    this.end = end;
-    this.stalls = begin + progressDeadline; // unless the work reports progress
-    this.#progressDeadline = progressDeadline;
-  }
-
-  get writesEnd() {
-    return Math.max(this.end, this.replacedEnd);
-  }
-
-  mustStop(now) {
-    return this.stop || now >= this.end || now >= this.stalls;
-  }
-
-  progress(now) {
-    if (now < this.stalls) this.stalls = now + this.#progressDeadline;
-  }
-}
 
 /**
  * Decides what to send and whether this instance is primary. One request is under way at a time.
@@ -70,6 +43,12 @@ class MembershipStateMachine {
   due = 0;
   over = ''; // 'left', 'superseded' or 'rejected'
   failure = null; // of the latest check-in
+  registered = false; // whether the cluster has accepted this run
+  /** @type {string[]} */
+  supersedes = []; // earlier runs that are certainly dead; set before the first request
+  /** @type {import('./process.js').ProcessWatch | null} */
+  processWatch = null;
+  #reportsFailure = false; // whether the error of the work has yet to be sent; a leave can't carry it
   #seq = 0;
   #nonce = null;
   #challenges = 0;
@@ -106,6 +85,7 @@ class MembershipStateMachine {
     this.#path = `/v1/pools/${encodeURIComponent(pool)}/instances/${encodeURIComponent(instance)}`;
     // Not all instances begin at the first one.
     this.#nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
+    this.#nodes.sort((a, b) => isSocket(b) - isSocket(a)); // only an agent can watch the process
     this.#first = this.#nodes[0];
     this.#identity = { incarnation: String(incarnation) };
     this.#attributes = attributes;
@@ -119,9 +99,10 @@ class MembershipStateMachine {
     if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end && !grant.writes.length)) return null;
     this.#seq++; // for every attempt, also a retry
     const body = { ...this.#identity, seq: String(this.#seq) };
-    const leaves = this.#leaving && !grant;
-    let verb = leaves ? ':leave' : ':checkIn', timeout = leaves ? 2_000 : MAX_TIMEOUT, wait = 0;
-    const prompt = this.#prompt || grant?.writes.length;
+    const ends = this.#leaving && !grant, leaves = ends && !this.#reportsFailure;
+    let verb = leaves ? ':leave' : ':checkIn', timeout = MAX_TIMEOUT, wait = 0;
+    if (ends) timeout = this.#nodes.length > 1 ? LEAVE_TIMEOUT : LEAVE_PATIENCE;
+    const prompt = this.#prompt || ends || grant?.writes.length;
     const returns = this.#returning && !prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
     if (returns) timeout = Math.min(RETURN_TIMEOUT, Math.floor(this.#interval / 4));
     if (leaves) {
@@ -131,6 +112,8 @@ class MembershipStateMachine {
       if (now < this.#statesLeaseAt) delete body.leaseTtlMs;
       if (this.#reason !== null) Object.assign(body, { electable: false, unelectableReason: this.#reason });
       if (this.#nonce !== null) body.nonce = this.#nonce;
+      if (this.supersedes.length && !this.registered) body.supersedes = this.supersedes;
+      this.processWatch?.attachTo(body, node, now);
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
         grant.writes.attachTo(body);
@@ -161,6 +144,9 @@ class MembershipStateMachine {
     } else if (status === 400 && request.body.leaseTtlMs && text.includes('leaseTtlMs: unknown field')) {
       this.#statesLeaseAt = now + OLD_NODES;
       this.#notice("the node runs a release that doesn't know it");
+      this.#repeat(now);
+    } else if (status === 400 && request.body.endsWithProcess && text.includes('endsWithProcess: unknown field')) {
+      this.processWatch.rejected(request.node, now);
       this.#repeat(now);
     } else if (status === 400 && request.body.checkpointWrite && text.includes('"STALE_SEQUENCE"')) {
       // A proxy may have sent the request twice, and the first copy was applied.
@@ -204,18 +190,34 @@ class MembershipStateMachine {
     } else { // the node may have failed, for all of its clients
       this.#repeat(now + this.#spread(now));
     }
+    // A restarted agent watches this process only after its next check-in. An attempt costs the cluster nothing.
+    if (isSocket(request.node) && isSocket(this.#nodes[0])) this.due = Math.min(this.due, now + AGENT_PAUSE);
   }
 
   /** The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop. */
   stopped(now, grant, failure = '', began = true) {
     this.expire(now);
-    if (grant.stopped) return;
+    if (grant.returned) return;
     const asked = grant.mustStop(now);
-    grant.stop = grant.stopped = true;
+    grant.askToStop(now, 'RELEASED');
+    grant.returned = true;
+    grant.releases = !asked;
     if (began) this.#workEnded(now, grant.epoch, now - grant.begin, asked, failure);
-    if (grant === this.grant) {
+    this.#giveUp(now, grant);
+  }
+
+  /** One of the `calls` of this grant has returned. */
+  callEnded(now, grant) {
+    this.expire(now);
+    grant.calls--;
+    this.#giveUp(now, grant);
+  }
+
+  /** Ends the grant if neither its work nor a call runs any more. */
+  #giveUp(now, grant) {
+    grant.stopped = grant.returned && !grant.calls;
+    if (grant.stopped && grant === this.grant) {
       if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
-      grant.releases = !asked;
       grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
       grant.replacedEnd = Math.min(grant.replacedEnd, now + LEAVE_PATIENCE);
       this.expire(now);
@@ -246,7 +248,7 @@ class MembershipStateMachine {
   setUnelectable(now, reason) {
     if (reason === this.#unelectable) return;
     this.#unelectable = reason;
-    if (reason !== null && this.grant) this.grant.stop = true;
+    if (reason !== null) this.grant?.askToStop(now, 'UNELECTABLE');
     this.#reportSoon(now);
     this.#logger.info(`${this.#name}: ${reason === null ? 'electable' : `unelectable: ${reason}`}`);
   }
@@ -274,8 +276,8 @@ class MembershipStateMachine {
   leave(now) {
     if (this.#leaving) return;
     this.#leaving = true;
-    if (this.grant) this.grant.stop = true;
-    else this.#sendNow(now);
+    if (this.grant) this.grant.askToStop(now, 'CLOSED');
+    else if (!(this.#reportsFailure && this.inFlight)) this.#sendNow(now);
   }
 
   #left() {
@@ -319,7 +321,7 @@ class MembershipStateMachine {
     const grant = this.grant;
     if (grant && now >= grant.end && !grant.stop) {
       this.#logger.warn(`${this.#name}: the lease has ended`);
-      grant.stop = true;
+      grant.askToStop(now, 'LEASE_ENDED');
     }
     if (grant && now >= grant.writesEnd) grant.writes.leaseEnded();
     if (grant?.stopped && !grant.writes.length) {
@@ -329,12 +331,12 @@ class MembershipStateMachine {
       this.#sendNow(now);
     }
     if (grant && now >= grant.stalls && now < grant.end && !this.#unfit && !grant.stopped) {
-      grant.stop = true;
+      grant.askToStop(now, 'NO_PROGRESS');
       this.#unfit = `the work has made no progress for ${this.#progressDeadline / 1000} s`;
       this.#reportSoon(now);
       this.#logger.warn(`${this.#name}: ${this.#unfit}, and must stop`);
     }
-    if (now >= this.#fitAt) {
+    if (now >= this.#fitAt && !this.#reportsFailure) {
       this.#unfit = null;
       this.#fitAt = Infinity;
       this.#prompt = true;
@@ -352,6 +354,7 @@ class MembershipStateMachine {
       const rest = Math.min(MAX_REST, 1_000 * 2 ** this.#rests++);
       this.#unfit = shortened(line);
       this.#fitAt = now + rest;
+      this.#reportsFailure = Boolean(failure);
       if (this.#rests > 1) line += `; unelectable for ${rest / 1000} s. The lease is held only while the work runs`;
     }
     this.#logger[failure || (rests && this.#rests > 1) ? 'warn' : 'info'](`${this.#name}: ${line}`);
@@ -377,8 +380,9 @@ class MembershipStateMachine {
     return this.#leaving ? 0 : unit * (this.#released ? Math.random() : 1 + 4 * Math.random());
   }
 
-  #end(now) {
-    if (this.grant) Object.assign(this.grant, { stop: true, end: Math.min(this.grant.end, now) });
+  #end(now, reason = 'EPOCH_ENDED') {
+    this.grant?.askToStop(now, reason);
+    if (this.grant) this.grant.end = Math.min(this.grant.end, now);
     if (this.grant && now >= this.grant.writesEnd) this.grant.writes.leaseEnded();
   }
 
@@ -402,14 +406,20 @@ class MembershipStateMachine {
     this.#nonce = challenged ? response.nonce : null;
     this.#challenges = challenged ? this.#challenges + 1 : 0;
     this.#notice(response.notice);
+    this.#reportsFailure &&= Boolean(this.grant?.releases);
+    if (!challenged && ACCEPTED.includes(response.role)) {
+      this.registered = true;
+      this.processWatch?.answered(request.node, response.processWatch);
+    }
     this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage, Boolean(response.checkpoints));
+    const called = now < request.sent + request.wait && (news || now >= request.sent + MIN_PAUSE);
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
         if (this.grant && response.reason === 'ROLE_REASON_REPLACED') {
           this.grant.replacedEnd = this.grant.writesEnd;
           this.grant.checkpoints = response.checkpoints ?? this.grant.checkpoints;
         }
-        this.#end(now);
+        this.#end(now, 'SUPERSEDED');
         this.#superseded = true;
         this.leave(now); // so that the next run needn't wait for the end of this run's lease
         break;
@@ -423,6 +433,12 @@ class MembershipStateMachine {
         this.#known ||= !challenged;
         if (this.#challenges === 1) {
           this.due = now; // proves at once that this run is alive
+        } else if (!challenged && called && response.nextCheckIn <= MIN_PAUSE) {
+          // The node has ended a long poll to call this instance. The next request isn't one, so this can't loop.
+          this.due = now;
+          this.#prompt = true;
+        } else if (!challenged && request.wait >= STANDBY_PAUSE && now >= request.sent + request.wait && !this.#unfit) {
+          this.due = now; // one long poll follows the other
         } else if (!challenged) {
           // A change between two long polls is noticed late, so the gap is short.
           const next = request.wait || this.#fitAt <= now + 1_000 ? request.sent + STANDBY_PAUSE : now;
@@ -434,7 +450,7 @@ class MembershipStateMachine {
     this.#planReturn(now, request);
     if (this.#prompt || this.#returning) this.due = Math.min(this.due, now + MIN_PAUSE); // prompt: the report has changed
     this.#prompt ||= news && request.wait > 0; // changes of the primary come in groups
-    if (this.grant?.writes.length) this.due = now;
+    if (this.grant ? this.grant.writes.length : this.#leaving) this.due = now;
     this.expire(now); // the release may have waited for this response
   }
 
@@ -445,7 +461,7 @@ class MembershipStateMachine {
       this.#returnAt = Infinity;
     } else if (this.#returnAt === Infinity || now >= this.#returnAt) {
       this.#returning = now >= this.#returnAt;
-      this.#returnAt = now + MIN_RETURN + Math.random() * (MAX_RETURN - MIN_RETURN);
+      this.#returnAt = now + (isSocket(this.#first) ? STANDBY_PAUSE : MIN_RETURN + Math.random() * (MAX_RETURN - MIN_RETURN));
     }
   }
 
@@ -453,7 +469,7 @@ class MembershipStateMachine {
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
       if (now < grant.end && !grant.stopped) grant.end = Math.max(grant.end, end);
-      grant.stop ||= draining;
+      if (draining) grant.askToStop(now, 'STEP_DOWN');
     } else if (epoch <= this.#highest || draining || this.#leaving || this.#reason !== null) {
       // It has ended here, or ends before it begins.
       if (epoch > this.#highest) this.#end(now);
@@ -477,7 +493,11 @@ class MembershipStateMachine {
       this.#renewBy = this.due;
       const wait = Math.min(this.#maxWait, this.#interval / 2);
       // The next renewal is a long poll that ends when the interval does.
-      if (wait >= MIN_WAIT && !this.grant.stop) this.due -= wait;
+      if (wait >= MIN_WAIT && !this.grant.stop) {
+        this.due -= wait;
+        // Only a request that is under way notices a restart of the agent, which ends its watch.
+        if (this.processWatch?.watching) this.due = Math.min(this.due, Math.max(now, request.sent + STANDBY_PAUSE));
+      }
     }
   }
 
@@ -493,6 +513,11 @@ class MembershipStateMachine {
     this.#prompt = true;
     this.#nodes.push(this.#nodes.shift());
     this.#failures++;
+    if (this.#leaving && !this.grant && !leaves) { // the error of the work gets one attempt
+      this.#reportsFailure = false;
+      this.#sendNow(now);
+      return;
+    }
     if (leaves) {
       // If no node can serve, they may be electing a leader.
       this.due = this.#failures < this.#nodes.length ? now : now + 250 + Math.random() * 250;
@@ -539,12 +564,9 @@ function parse(text) {
     knowsCheckpoints: Boolean(body.checkpoints) || 'leaseTtlNotice' in body,
     writeOutcome: String(body.checkpointWrite?.outcome ?? '').replace('CHECKPOINT_OUTCOME_', ''),
     writeMessage: String(body.checkpointWrite?.message ?? ''),
+    processWatch: body.processWatch,
     notice: String(body.leaseTtlNotice ?? ''),
   };
-}
-
-function checkpointsOf({ values, mayBeOld }) {
-  return Object.freeze({ values: Object.freeze({ ...values }), mayBeOld: Boolean(mayBeOld) });
 }
 
 function message(text) {

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { newWrite } from '../lib/checkpoints.js';
 import { leaseClock } from '../lib/clock.js';
-import { spreadPriority } from '../lib/limits.js';
+import { shortened, spreadPriority } from '../lib/limits.js';
+import { ProcessWatch } from '../lib/process.js';
 import { ConnectionClosedError, MembershipStateMachine } from '../lib/state-machine.js';
 
 const table = JSON.parse(readFileSync(new URL('../../conformance/cases.json', import.meta.url)));
@@ -21,10 +22,13 @@ class Run {
   written = [];
   warnings = [];
 
-  constructor(progressDeadline, leaseTtl) {
+  constructor(progressDeadline, leaseTtl, supersedes, endsWithProcess) {
     const attributes = leaseTtl ? { leaseTtlMs: String(leaseTtl * 1000) } : {};
     const logger = { info() {}, warn: (line) => this.warnings.push(line) };
-    this.machine = new MembershipStateMachine('billing', 'billing-1', nodes, 5n, attributes, logger, progressDeadline);
+    const endpoints = endsWithProcess ? ['unix:/run/agent/http.sock'] : nodes;
+    this.machine = new MembershipStateMachine('billing', 'billing-1', endpoints, 5n, attributes, logger, progressDeadline);
+    this.machine.supersedes = supersedes;
+    if (endsWithProcess) this.machine.processWatch = new ProcessWatch('billing', { pid: 7, startTicks: '123' }, logger);
     this.poll();
   }
 
@@ -35,6 +39,7 @@ class Run {
     if (request) {
       assert(!this.sent.length || Number(request.body.seq) > Number(this.sent.at(-1).body.seq), 'seq must rise');
       assert.equal(request.body.incarnation, '5');
+      assert.match(request.body.unelectableReason ?? '', /^\P{Cs}{0,256}$/u, 'a node rejects the reason');
       this.sent.push(request);
     }
     if (this.machine.grant) this.grants.add(this.machine.grant);
@@ -88,6 +93,7 @@ class Run {
       for (const [name, value] of Object.entries(step.request)) {
         if (name === 'node') assert.equal(request.node === this.sent[0].node, value === 'same');
         else if (name === 'wait') assert(value[0] * 1000 <= request.wait && request.wait <= value[1] * 1000, request.path);
+        else if (name === 'reasonBegins') assert.equal(request.body.unelectableReason.slice(0, value.length), value);
         else if (name === 'leave') assert.equal(request.leaves, Boolean(value));
         else assert.deepEqual(request.body[name] ?? null, value, name);
       }
@@ -107,7 +113,11 @@ class Run {
     } else if (step.hold) {
       this.advance(this.sent.at(-1).wait);
     } else if ('unelectable' in step) {
-      this.machine.setUnelectable(this.clock(), step.unelectable);
+      this.machine.setUnelectable(this.clock(), step.unelectable && shortened(step.unelectable));
+    } else if (step.stops) {
+      assert.equal([...this.grants][0].stopReason(this.clock()), step.stops);
+    } else if ('unwatched' in step) {
+      assert.equal(this.warnings.filter((line) => line.includes('no agent watches')).length, step.unwatched);
     } else if (step.update) {
       this.machine.update(this.clock(), step.update);
     } else if (step.progress) {
@@ -151,11 +161,11 @@ test('spread', () => {
   for (const { pool, instance, priority, sent } of table.spread) assert.equal(spreadPriority(pool, instance, priority), sent);
 });
 
-for (const { name, steps, leaseTtl, progressDeadline = Infinity } of table.cases) {
+for (const { name, steps, leaseTtl, supersedes = [], endsWithProcess, progressDeadline = Infinity } of table.cases) {
   test(name, (t) => {
     let seed = 20_000_003;
     t.mock.method(Math, 'random', () => (seed = seed * 48_271 % 2_147_483_647) / 2_147_483_647);
-    const run = new Run(progressDeadline * 1000, leaseTtl);
+    const run = new Run(progressDeadline * 1000, leaseTtl, supersedes, endsWithProcess);
     steps.forEach((step, number) => {
       try {
         run.check(step);

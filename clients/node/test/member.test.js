@@ -104,8 +104,7 @@ test('without an uptime, the wall clock counts suspensions', () => {
 test('a superseded run ends', async (t) => {
   const { requests, nodes } = await start(t, { role: 'ROLE_SUPERSEDED' });
   await assert.rejects(new Member('billing', 'a', { nodes, logger }).run(async () => {}), SupersededError);
-  // A leave is repeated if its response takes two seconds.
-  assert.match(requests.map(({ path }) => path.split(':').pop()).join(' '), /^checkIn( leave){1,3}$/);
+  assert.deepEqual(requests.map(({ path }) => path.split(':').pop()), ['checkIn', 'leave']);
 });
 
 test('the signal is aborted before the log is written, which may block', async (t) => {

@@ -1,9 +1,10 @@
 """Waiting for a change, by the monotonic clock."""
+import asyncio
 import socket
 import threading
 import time
 from contextlib import suppress
-from typing import List
+from typing import Callable, List
 
 
 class Changes:
@@ -17,6 +18,7 @@ class Changes:
         self.count = 0
         self._lock = threading.RLock()  # a signal handler may interrupt a call by another one
         self._waiting: List[socket.socket] = []
+        self._wakers: List[Callable[[], object]] = []
 
     def notify(self) -> None:
         with self._lock:
@@ -24,6 +26,25 @@ class Changes:
             for writer in list(self._waiting):
                 with suppress(OSError):  # full: the thread wakes anyway
                     writer.send(b"!")
+            for wake in list(self._wakers):
+                with suppress(RuntimeError):  # its loop is closed
+                    wake()
+
+    async def wait_async(self, seen: int, seconds: float) -> None:
+        """The same as wait(), for a coroutine."""
+        loop = asyncio.get_running_loop()
+        changed = loop.create_future()
+
+        def wake() -> None:
+            loop.call_soon_threadsafe(changed.cancel)
+
+        with self._lock:
+            self._wakers.append(wake)
+        try:
+            await asyncio.wait({changed}, timeout=seconds if self.count == seen else 0)
+        finally:
+            with self._lock:
+                self._wakers.remove(wake)
 
     def wait(self, seen: int, seconds: float) -> None:
         """Returns when `count` differs from `seen`, or the time has passed. May return earlier."""

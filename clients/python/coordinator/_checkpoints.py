@@ -45,7 +45,9 @@ def changed(values: Mapping[str, str], changes: Mapping[str, Optional[str]]) -> 
         if not isinstance(name, str) or not _NAME.fullmatch(name):
             rule = "1 to 128 of [A-Za-z0-9._:/-]"
             raise CheckpointError("INVALID", f"the name of a checkpoint must be {rule}, was {name!r:.200}")
-        if value is not None and (not isinstance(value, str) or _SURROGATE.search(value)):
+        if value is not None and not isinstance(value, str):
+            raise CheckpointError("INVALID", f"checkpoint {name} must be a string, was of type {type(value).__name__}")
+        if value is not None and _SURROGATE.search(value):
             raise CheckpointError("INVALID", f"checkpoint {name} must be valid Unicode text, was {value!r:.200}")
     result = {name: value for name, value in {**values, **changes}.items() if value}
     _at_most(MAX_NAMES, len(result), "names")

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Callable, List, Optional, Tuple
 from urllib.parse import urlsplit
 
+from ._endpoints import is_socket, not_http, socket_path
 from ._state_machine import ConnectionClosed, Request
 
 MAX_CONNECT = 3.0  # seconds; can't be interrupted
@@ -81,7 +82,7 @@ class Transport:
                 self._socket = connection.sock
             connection.response_class = functools.partial(_Response, ends, self._tick)  # type: ignore
             connection.sock.settimeout(max(0.05, ends - time.monotonic()))
-            path = urlsplit(request.node).path + request.path
+            path = ("" if is_socket(request.node) else urlsplit(request.node).path) + request.path
             connection.request("POST", path, json.dumps(request.body).encode(), headers)
             response = connection.getresponse()
             text = response.read(MAX_RESPONSE).decode(errors="replace")
@@ -94,6 +95,8 @@ class Transport:
             if kept and response is None:
                 raise ConnectionClosed(str(failed)) from failed
             raise
+        except http.client.BadStatusLine as failed:
+            raise OSError(not_http(request.node)) from failed
         finally:
             with self._lock:
                 self._socket = None
@@ -111,6 +114,8 @@ class Transport:
             self._connection = None
 
     def _connect(self, request: Request) -> http.client.HTTPConnection:
+        if is_socket(request.node):
+            return _connect_to_agent(socket_path(request.node), min(request.timeout, MAX_CONNECT))
         url = urlsplit(request.node)
         connection = http.client.HTTPConnection(url.netloc, timeout=min(request.timeout, MAX_CONNECT))
         context = self._tls() if url.scheme == "https" else None
@@ -133,6 +138,19 @@ class Transport:
                 context.load_cert_chain(self._certificate, self._key)
             self._context = context
         return self._context
+
+
+def _connect_to_agent(path: str, timeout: float) -> http.client.HTTPConnection:
+    connection = http.client.HTTPConnection("localhost")
+    connection.auto_open = 0  # never by TCP
+    connection.sock = socket.socket(socket.AF_UNIX)
+    try:
+        connection.sock.settimeout(timeout)
+        connection.sock.connect(path)
+    except BaseException:
+        connection.close()
+        raise
+    return connection
 
 
 def read_token(path: str) -> str:

@@ -1,20 +1,23 @@
 import asyncio
 import atexit
+import inspect
 import math
-import os
 import random
 import threading
+from numbers import Real
 from typing import Any, Awaitable, Callable, Dict, Iterator, List, Mapping, Optional, Sequence, Union
-from urllib.parse import urlsplit
 
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
 from ._clock import LeaseClock
+from ._endpoints import endpoints
+from ._grant import Grant, StopReason
 from ._http import Transport
 from ._limits import check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority
 from ._log import LOG, Log
+from ._process import ProcessWatch, process_identity, this_process
 from ._standalone import StandaloneNode
-from ._state_machine import Grant, MembershipStateMachine
+from ._state_machine import MembershipStateMachine
 from ._status import Primary, Status
 
 _CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machine is suspended
@@ -45,7 +48,12 @@ class Lease:
 
         Always true in a forked process, which doesn't learn when that happens.
         """
-        return self._member._process != os.getpid() or self._grant.must_stop(self._member._clock())
+        return self._member._process != this_process() or self._grant.must_stop(self._member._clock())
+
+    @property
+    def stop_reason(self) -> Optional[StopReason]:
+        """Why the work must stop; None while it may continue."""
+        return self._grant.stop_reason(self._member._clock()) if self._member._process == this_process() else "FORKED"
 
     def wait(self, seconds: float) -> bool:
         """Sleeps, but not longer than the work may continue. Returns must_stop()."""
@@ -89,7 +97,7 @@ class Lease:
         None if the lease has ended, or the cluster can't sign.
         """
         member = self._member
-        return self._grant.signed_token if member._process == os.getpid() and member._holds(self._grant) else None
+        return self._grant.signed_token if member._process == this_process() and member._holds(self._grant) else None
 
 
 class Member:
@@ -114,6 +122,9 @@ class Member:
 
     `lease_ttl` states the lease of the pool, in seconds; an operator's settings win. With `spread`, each pool prefers
     another instance; a higher `priority`, from -999 to 999, still wins.
+
+    With `ends_with_process`, the agent at `unix:PATH` ends the lease as soon as this process has exited. Child processes
+    must not continue the work then.
     """
 
     def __init__(
@@ -133,26 +144,27 @@ class Member:
         progress_deadline: Optional[float] = None,
         standalone: bool = False,
         lease_ttl: Optional[float] = None,
-        spread: bool = False
+        spread: bool = False,
+        ends_with_process: bool = False
     ):
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
-        urls = nodes if isinstance(nodes, str) else " ".join(nodes or ())
-        urls = urls or os.environ.get("COORDINATOR_URLS") or "localhost:7402"
-        self._nodes = node_urls(urls, "https" if ca or certificate or key else "http")
+        self._nodes = endpoints(nodes, "https" if ca or certificate or key else "http")
         if not pool or not instance or not self._nodes:
             raise ValueError("a member needs a pool, an instance and the URL of a node")
         check_name("pool", pool, 253)
         check_name("instance", instance, 128)
         if not isinstance(spread, bool):
             raise ValueError("spread must be True or False, was %r" % (spread,))
-        self._spread = spread
+        if not isinstance(ends_with_process, bool):
+            raise ValueError("ends_with_process must be True or False, was %r" % (ends_with_process,))
+        self._spread, self._ends_with_process = spread, ends_with_process and not standalone
         self._attributes = self._checked_attributes(address, priority or 0, labels)
         if lease_ttl is not None:
             self._attributes["leaseTtlMs"] = checked_lease_ttl(lease_ttl)
         if signed_tokens_for is not None:
             check_resource(signed_tokens_for)
             self._attributes["fencingAudience"] = signed_tokens_for
-        if progress_deadline is not None and not progress_deadline > 0:
+        if progress_deadline is not None and not (isinstance(progress_deadline, Real) and progress_deadline > 0):
             raise ValueError("progress_deadline must be above 0 seconds, was %r" % progress_deadline)
         if not isinstance(standalone, bool):  # the text "false" would make every instance primary
             raise ValueError("standalone must be True or False, was %r" % (standalone,))
@@ -178,10 +190,12 @@ class Member:
             # Identifies this run. Not chosen earlier, because processes that are forked would share it.
             incarnation = random.SystemRandom().randint(1, 2**63 - 1)
             self._log = Log("coordinator-log-" + self._name)
+            watch = ProcessWatch(self._name, process_identity(), self._log) if self._ends_with_process else None
             self._machine = MembershipStateMachine(
-                self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, **self._attributes
+                self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, (), watch,
+                **self._attributes
             )
-            self._process = os.getpid()
+            self._process = this_process()
             if isinstance(self._transport, StandaloneNode):
                 self._log.warning("%s: standalone: there is no cluster, and every instance is primary", self._name)
             else:
@@ -195,13 +209,18 @@ class Member:
         return self
 
     def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
-        if self._process == os.getpid() and isinstance(error, Exception) and not self._machine.over:
+        if self._process == this_process() and isinstance(error, Exception) and not self._machine.over:
             self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
+            with self._lock:  # the history of the pool names the error
+                grant = self._working
+                if grant and not self._works_elsewhere():
+                    self._stopped(grant, error)
+                    self._machine.failed_after_all(self._clock(), grant, _describe(error))
         self._leave(math.inf)
 
     def __iter__(self) -> Iterator[Lease]:
         while True:
-            if self._process != os.getpid():
+            if self._process != this_process():
                 raise RuntimeError("a member works only in its `with` block, and only in the process that entered it")
             seen = self._changes.count
             with self._lock:
@@ -224,13 +243,15 @@ class Member:
 
         The instance leaves at close(), or when the process ends normally.
         """
+        if not callable(work) or inspect.iscoroutinefunction(work) or inspect.isgeneratorfunction(work):
+            raise TypeError("start() needs a plain function, was %r; for a coroutine, use `await member.run(work)`" % (work,))
         self.__enter__()
         self._start_thread("work-", self._work, work)
         return self
 
     def close(self) -> None:
         """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in the thread of the work."""
-        if self._process == os.getpid() and self._worker is threading.current_thread():
+        if self._process == this_process() and self._worker is threading.current_thread():
             with self._lock:
                 self._machine.leave(self._clock())
                 self._wake()
@@ -240,7 +261,7 @@ class Member:
     @property
     def status(self) -> Status:
         """The role of this instance, the primary, and why check-ins fail. Needs no network."""
-        if self._process != os.getpid():
+        if self._process != this_process():
             return Status(unelectable_reason=self._unelectable)
         with self._lock:
             return self._machine.status(self._clock())
@@ -252,7 +273,7 @@ class Member:
 
     def on_primary_change(self, listener: Callable[[Optional[Primary]], Any]) -> None:
         """Calls the listener, in a thread of its own, whenever `primary` has changed. A slow one skips changes."""
-        if self._process in (0, os.getpid()):
+        if self._process in (0, this_process()):
             with self._lock:
                 self._listeners.append(listener)
                 if self._process:
@@ -271,7 +292,7 @@ class Member:
     ) -> None:
         """Changes what is given. `labels` replace all earlier ones."""
         attributes = self._checked_attributes(address, priority, labels)
-        if self._process in (0, os.getpid()):
+        if self._process in (0, this_process()):
             with self._lock:
                 self._attributes.update(attributes)
                 if self._process:
@@ -305,7 +326,7 @@ class Member:
 
     def _write(self, epoch: int, values: Mapping[str, Optional[str]]) -> Write:
         write = Write(epoch, values)
-        if self._process != os.getpid():
+        if self._process != this_process():
             raise not_primary(epoch)
         with self._lock:
             self._machine.write(self._clock(), write)
@@ -328,7 +349,7 @@ class Member:
         return attributes
 
     def _set_unelectable(self, reason: Optional[str]) -> None:
-        if self._process in (0, os.getpid()):
+        if self._process in (0, this_process()):
             with self._lock:
                 self._unelectable = reason
                 if self._process:
@@ -337,7 +358,7 @@ class Member:
 
     def _leave(self, patience: float) -> None:
         """If the work doesn't stop in time, the lease isn't released but expires."""
-        if self._process != os.getpid():
+        if self._process != this_process():
             return  # a fork has no part in the membership
         gives_up = self._clock() + patience
         with self._lock:
@@ -369,7 +390,10 @@ class Member:
             for lease in self:
                 try:
                     work(lease)
-                except Exception as error:
+                except BaseException as error:  # in this thread, sys.exit() doesn't end the process
+                    if isinstance(error, SystemExit) and not error.code:
+                        self._log.warning("%s: never works again: its work has called sys.exit()", self._name)
+                        return
                     self._stopped(lease._grant, error)
                     self._log.warning("%s: the error of the work:", self._name, exc_info=error)
         except (Superseded, Rejected) as error:
@@ -413,13 +437,14 @@ class Member:
         self.__enter__()
         try:
             while True:
+                seen = self._changes.count
                 lease = self._next_lease()
                 if lease is None:
                     if self._machine.over == "left":  # by close(), or because the process ends
                         return
-                    await asyncio.sleep(_POLL)
+                    await self._changes.wait_async(seen, _CHECK)
                     continue
-                task = self._task = asyncio.ensure_future(_call(work, lease.epoch))
+                task = self._task = _WorkTask(_call(work, lease.epoch))
                 try:
                     while not task.done() and not lease.must_stop():
                         await asyncio.wait({task}, timeout=_POLL)
@@ -444,7 +469,8 @@ class Member:
 
     async def _cancel(self, task: "asyncio.Future[Any]", grant: Grant) -> None:
         """Returns only when the task has ended, also if this one is cancelled meanwhile."""
-        grant.stop = grant.stop or not task.done()
+        if not task.done():
+            grant.ask_to_stop(self._clock(), "CLOSED")
         task.cancel()
         started = self._clock()
         cancelled = None
@@ -475,7 +501,7 @@ class Member:
             return Lease(self, grant)
 
     def _stopped(self, grant: Grant, error: Optional[BaseException] = None, pause: float = 0.0) -> None:
-        if self._process != os.getpid():
+        if self._process != this_process():
             return  # a fork has no part in the membership
         with self._lock:
             self._worker = None
@@ -526,6 +552,17 @@ class Member:
             self._changes.notify()
 
 
+class _WorkTask(asyncio.Task):  # type: ignore[type-arg]
+    """Task of the work, which the end of asyncio.run doesn't cancel.
+
+    That cancels all tasks while the loop stands still. Member.run passes its own cancellation on, and a second one would
+    cut the cleanup off.
+    """
+
+    def cancel(self, *args: Any, **options: Any) -> bool:
+        return self.get_loop().is_running() and super().cancel(*args, **options)
+
+
 async def _call(work: Callable[[int], Awaitable[Any]], epoch: int) -> None:
     """Work that fails before its first `await` fails in its task too."""
     await work(epoch)
@@ -533,15 +570,3 @@ async def _call(work: Callable[[int], Awaitable[Any]], epoch: int) -> None:
 
 def _describe(error: BaseException) -> str:
     return "%s: %s" % (type(error).__name__, error)
-
-
-def node_urls(text: str, scheme: str) -> List[str]:
-    """Parses a list of URLs, separated by commas or spaces. The scheme may be omitted; https admits no other."""
-    urls = [url.rstrip("/") for url in text.translate(str.maketrans(",\"'", "   ")).split()]
-    urls = [url if "://" in url else "%s://%s" % (scheme, url) for url in urls if url]
-    for url in urls:
-        parts = urlsplit(url)
-        if parts.scheme not in ("https", scheme) or not parts.hostname or "@" in url:
-            # Without a password, because URLs are logged.
-            raise ValueError("the URL of a node is %s://HOST:PORT, not %s" % (scheme, url.rpartition("@")[2]))
-    return urls

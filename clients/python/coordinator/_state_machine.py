@@ -9,8 +9,11 @@ import re
 from typing import Any, Dict, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
 
-from ._checkpoints import CheckpointQueue, Checkpoints, Write, not_primary
+from ._checkpoints import Checkpoints, Write, not_primary
+from ._endpoints import is_socket
+from ._grant import Grant, StopReason
 from ._limits import shortened
+from ._process import ProcessWatch
 from ._status import Primary, Status
 
 MAX_TIMEOUT = 20.0  # for a request; a node may delay its response for most of it, until something changes
@@ -19,6 +22,8 @@ MIN_PAUSE, MAX_PAUSE = 0.05, 5.0  # between attempts while no node responds
 MAX_RETRY_AFTER = 30.0
 STANDBY_PAUSE = 1.0  # between two check-ins that wait at a node for news
 LEAVE_PATIENCE = 5.0  # enough for the nodes to elect a leader
+LEAVE_TIMEOUT = 2.0  # for one node, if there are others to try
+AGENT_PAUSE = 0.25  # between attempts while the socket of an agent is closed
 TRANSIENT = (408, 429, 500, 502, 503, 504)
 MIN_WAIT, MAX_WAIT = 0.1, 16.0  # of a long poll
 SHORT_WAITS = 3600.0  # how long polls stay shorter after a proxy has ended one
@@ -29,37 +34,11 @@ RETURN_TIMEOUT = 2.0
 OLD_NODES = 60.0  # how long no lease is stated after a node has rejected that field
 MAX_NOTICES = 100
 
+_OLD_AGENT = "endsWithProcess: unknown field"
+
 
 class ConnectionClosed(OSError):
     """A connection that had served earlier requests was closed without a response, as proxies do."""
-
-
-class Grant:
-    """One grant of the lease. Once it has ended it never returns."""
-
-    def __init__(self, epoch: int, begin: float, end: float, progress_deadline: float):
-        self.epoch = epoch
-        self.begin, self.end = begin, end
-        self.stop = False  # the work was asked to stop
-        self.stopped = False
-        self.stalls = begin + progress_deadline  # unless the work reports progress
-        self.signed_token: Optional[str] = None
-        self.checkpoints = Checkpoints()
-        self.writes = CheckpointQueue()
-        self.releases = False  # the work has ended without having been asked to
-        self.replaced_end = 0.0  # `end` before another run replaced this one; the cluster still accepts its writes
-        self._progress_deadline = progress_deadline
-
-    @property
-    def writes_end(self) -> float:
-        return max(self.end, self.replaced_end)
-
-    def must_stop(self, now: float) -> bool:
-        return self.stop or now >= self.end or now >= self.stalls
-
-    def progress(self, now: float) -> None:
-        if now < self.stalls:
-            self.stalls = now + self._progress_deadline
 
 
 class Request:
@@ -93,6 +72,7 @@ class Response:
         self.knows_checkpoints = stored is not None or "leaseTtlNotice" in body
         self.write_outcome = str(written.get("outcome", "")).replace("CHECKPOINT_OUTCOME_", "")
         self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
+        self.process_watch = None if body.get("processWatch") is None else dict(body["processWatch"])
         self.primary = None
         known = body.get("primary") or {}
         if known.get("instanceId"):
@@ -114,6 +94,8 @@ class MembershipStateMachine:
         incarnation: int,
         log: Any,
         progress_deadline: float = math.inf,
+        supersedes: Sequence[int] = (),
+        process_watch: Optional[ProcessWatch] = None,
         **attributes: Any
     ):
         self.grant: Optional[Grant] = None  # kept until its work has stopped and its writes have ended
@@ -121,9 +103,14 @@ class MembershipStateMachine:
         self.due = 0.0
         self.over = ""  # "left", "superseded" or "rejected"
         self.failure: Optional[str] = None  # of the latest check-in
+        self.registered = False  # whether the cluster has accepted this run
+        self._supersedes = [str(run) for run in supersedes]  # earlier runs that are certainly dead
+        self._process_watch = process_watch
+        self._reports_failure = False  # whether the error of the work has yet to be sent; a leave can't carry it
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
+        self._nodes.sort(key=lambda node: not is_socket(node))  # only an agent can watch the process
         self._first = self._nodes[0]
         self._return_at = math.inf  # when to try that node again
         self._returning = False  # whether the next request may do that
@@ -170,7 +157,9 @@ class MembershipStateMachine:
         if returns:
             node, timeout = self._first, min(RETURN_TIMEOUT, self._interval / 4)
         if self._leaving and not grant:
-            verb, timeout = ":leave", 2.0
+            timeout, prompt = LEAVE_TIMEOUT if len(self._nodes) > 1 else LEAVE_PATIENCE, True
+        if self._leaving and not grant and not self._reports_failure:
+            verb = ":leave"
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
@@ -180,6 +169,10 @@ class MembershipStateMachine:
                 body.update(electable=False, unelectableReason=self._unelectable_reason)
             if self._nonce:
                 body["nonce"] = str(self._nonce)
+            if self._supersedes and not self.registered:
+                body["supersedes"] = self._supersedes
+            if self._process_watch:
+                self._process_watch.attach_to(body, node, now)
             if grant:
                 body["holdingEpoch"] = str(grant.epoch)
                 grant.writes.attach_to(body)
@@ -206,6 +199,9 @@ class MembershipStateMachine:
         elif status == 400 and "leaseTtlMs" in request.body and "leaseTtlMs: unknown field" in text:
             self._states_lease_at = now + OLD_NODES
             self._notice("the node runs a release that doesn't know it")
+            self._repeat(now)
+        elif status == 400 and self._process_watch and "endsWithProcess" in request.body and _OLD_AGENT in text:
+            self._process_watch.rejected(request.node, now)
             self._repeat(now)
         elif status == 400 and "checkpointWrite" in request.body and '"STALE_SEQUENCE"' in text:
             # A proxy may have sent the request twice, and the first copy was applied.
@@ -244,20 +240,40 @@ class MembershipStateMachine:
             self._repeat(now + self._spread(now))
         else:
             self._retry(now, str(why) or type(why).__name__, type(why).__name__, 0.0)
+        if is_socket(request.node) and is_socket(self._nodes[0]):
+            # A restarted agent watches this process only after its next check-in. An attempt costs the cluster nothing.
+            self.due = min(self.due, now + AGENT_PAUSE)
 
     def stopped(self, now: float, grant: Grant, failure: Optional[str] = None, began: bool = True) -> None:
         """The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop."""
         self.expire(now)
-        if grant.stopped:
+        if grant.returned:
             return
-        asked, lasted = grant.must_stop(now), now - grant.begin
-        grant.stop = grant.stopped = True
+        asked = grant.must_stop(now)
+        grant.ask_to_stop(now, "RELEASED")
+        grant.returned, grant.releases = True, not asked
         if began:
-            self._work_ended(now, grant.epoch, lasted, asked, failure)
-        if grant is self.grant:
+            self._work_ended(now, grant.epoch, now - grant.begin, asked, failure)
+        self._give_up(now, grant)
+
+    def call_ended(self, now: float, grant: Grant) -> None:
+        """One of the `calls` of this grant has returned."""
+        self.expire(now)
+        grant.calls -= 1
+        self._give_up(now, grant)
+
+    def failed_after_all(self, now: float, grant: Grant, failure: str) -> None:
+        """Adds an error to the release of work that has stopped without being asked to, unless that was sent already."""
+        if grant.releases and (grant is self.grant or (self._released == grant.epoch and not self.in_flight)):
+            self._unfit = shortened(_end_of_work(grant.epoch, "has failed", now - grant.begin, failure))
+            self._fit_at, self._reports_failure = now + MAX_REST, True
+
+    def _give_up(self, now: float, grant: Grant) -> None:
+        """Ends the grant if neither its work nor a call runs any more."""
+        grant.stopped = grant.returned and not grant.calls
+        if grant.stopped and grant is self.grant:
             if self._unfit and self._fit_at == math.inf:  # it has stalled
                 self._fit_at = now + 1
-            grant.releases = not asked
             grant.end = min(grant.end, now + LEAVE_PATIENCE)  # for writes that still wait
             grant.replaced_end = min(grant.replaced_end, now + LEAVE_PATIENCE)
             self.expire(now)
@@ -285,7 +301,7 @@ class MembershipStateMachine:
         if reason != self._unelectable:
             self._unelectable = reason
             if reason is not None and self.grant:
-                self.grant.stop = True
+                self.grant.ask_to_stop(now, "UNELECTABLE")
             self._report_soon(now)
             self._log.info("%s: %s", self._name, "electable" if reason is None else "unelectable: " + reason)
 
@@ -315,8 +331,8 @@ class MembershipStateMachine:
             return
         self._leaving = True
         if self.grant:
-            self.grant.stop = True
-        else:
+            self.grant.ask_to_stop(now, "CLOSED")
+        elif not (self._reports_failure and self.in_flight):
             self._send_now(now)
 
     def _left(self) -> None:
@@ -350,7 +366,7 @@ class MembershipStateMachine:
         grant = self.grant
         if grant and now >= grant.end and not grant.stop:
             self._log.warning("%s: the lease has ended", self._name)
-            grant.stop = True
+            grant.ask_to_stop(now, "LEASE_ENDED")
         if grant and now >= grant.writes_end:
             grant.writes.lease_ended()
         if grant and grant.stopped and not grant.writes:
@@ -358,11 +374,11 @@ class MembershipStateMachine:
             self.grant, self._known = None, True
             self._send_now(now)
         if grant and grant.stalls <= now < grant.end and not self._unfit and not grant.stopped:
-            grant.stop = True
+            grant.ask_to_stop(now, "NO_PROGRESS")
             self._unfit = "the work has made no progress for %g s" % self._progress_deadline
             self._report_soon(now)
             self._log.warning("%s: %s, and must stop", self._name, self._unfit)
-        if now >= self._fit_at:
+        if now >= self._fit_at and not self._reports_failure:
             self._unfit, self._fit_at, self._prompt = None, math.inf, True
         if now >= self._short_until:
             self._max_wait = MAX_WAIT
@@ -370,7 +386,7 @@ class MembershipStateMachine:
     def _work_ended(self, now: float, epoch: int, lasted: float, asked: bool, failure: Optional[str]) -> None:
         """After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time."""
         how = "has failed" if failure else "has stopped" if asked else "has ended"
-        line = "the work of epoch %d %s after %.1f s%s" % (epoch, how, lasted, ": " + failure if failure else "")
+        line = _end_of_work(epoch, how, lasted, failure)
         rests = not asked and (failure is not None or lasted < QUICK_WORK)
         if lasted >= STEADY_WORK or not (asked or rests):
             self._rests = 0
@@ -378,6 +394,7 @@ class MembershipStateMachine:
             rest = min(MAX_REST, 2 ** min(self._rests, 10))
             self._rests += 1
             self._unfit, self._fit_at = shortened(line), now + rest
+            self._reports_failure = failure is not None
             if self._rests > 1:
                 line += "; unelectable for %d s. The lease is held only while the work runs" % rest
         (self._log.warning if failure or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
@@ -402,9 +419,10 @@ class MembershipStateMachine:
             return random.uniform(0, max(0.0, min(unit, (self.grant.end - now) / 8)))
         return 0.0 if self._leaving else unit * (random.random() if self._released else random.uniform(1, 5))
 
-    def _end(self, now: float) -> None:
+    def _end(self, now: float, reason: StopReason = "EPOCH_ENDED") -> None:
         if self.grant:
-            self.grant.stop, self.grant.end = True, min(self.grant.end, now)
+            self.grant.ask_to_stop(now, reason)
+            self.grant.end = min(self.grant.end, now)
             if now >= self.grant.writes_end:
                 self.grant.writes.lease_ended()
 
@@ -427,6 +445,11 @@ class MembershipStateMachine:
         self._nonce = response.nonce if challenged else 0
         self._challenges = self._challenges + 1 if challenged else 0
         self._notice(response.notice)
+        self._reports_failure = self._reports_failure and self.grant is not None and self.grant.releases
+        if not challenged and response.role in ("ROLE_PRIMARY", "ROLE_DRAINING", "ROLE_STANDBY", "ROLE_UNELECTABLE"):
+            self.registered = True
+            if self._process_watch:
+                self._process_watch.answered(request.node, response.process_watch)
         if self.grant:
             if response.checkpoints and (response.epoch == self.grant.epoch or response.write_outcome == "CONFIRMED"):
                 self.grant.checkpoints = response.checkpoints
@@ -435,7 +458,7 @@ class MembershipStateMachine:
         if response.role == "ROLE_SUPERSEDED":
             if self.grant and response.reason == "ROLE_REASON_REPLACED":
                 self.grant.replaced_end = self.grant.writes_end
-            self._end(now)
+            self._end(now, "SUPERSEDED")
             self._superseded = True
             self.leave(now)  # so that the next run needn't wait for the end of this run's lease
         elif response.role in ("ROLE_PRIMARY", "ROLE_DRAINING"):
@@ -443,8 +466,14 @@ class MembershipStateMachine:
         elif response.role in ("ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self._end(now)
             self._known = self._known or not challenged
+            called = now < request.sent + request.wait and (news or now >= request.sent + MIN_PAUSE)
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
+            elif not challenged and called and response.next_check_in <= MIN_PAUSE:
+                # The node has ended a long poll to call this instance. The next request isn't one, so this can't loop.
+                self.due, self._prompt = now, True
+            elif not challenged and STANDBY_PAUSE <= request.wait <= now - request.sent and not self._unfit:
+                self.due = now  # one long poll follows the other
             elif not challenged:
                 # A change between two long polls is noticed late, so the gap is short.
                 pause = request.sent + STANDBY_PAUSE - now if request.wait or self._fit_at <= now + 1 else 0.0
@@ -454,7 +483,7 @@ class MembershipStateMachine:
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
             self.due = min(self.due, now + MIN_PAUSE)
         self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
-        if self.grant and self.grant.writes:
+        if self.grant.writes if self.grant else self._leaving:
             self.due = now
         self.expire(now)  # the release may have waited for this response
 
@@ -465,7 +494,8 @@ class MembershipStateMachine:
             self._nodes, self._return_at = self._nodes[place:] + self._nodes[:place], math.inf
         elif self._return_at == math.inf or now >= self._return_at:
             self._returning = now >= self._return_at
-            self._return_at = now + random.uniform(MIN_RETURN, MAX_RETURN)
+            pause = STANDBY_PAUSE if is_socket(self._first) else random.uniform(MIN_RETURN, MAX_RETURN)
+            self._return_at = now + pause
 
     def _apply_primary(self, now: float, request: Request, response: Response) -> None:
         draining, end = response.role == "ROLE_DRAINING", request.sent + response.valid
@@ -473,7 +503,8 @@ class MembershipStateMachine:
         if grant and grant.epoch == response.epoch:
             if now < grant.end and not grant.stopped:
                 grant.end = max(grant.end, end)
-            grant.stop = grant.stop or draining
+            if draining:
+                grant.ask_to_stop(now, "STEP_DOWN")
         elif response.epoch <= self._highest or draining or self._leaving or self._unelectable_reason is not None:
             # It has ended here, or ends before it begins.
             if response.epoch > self._highest:
@@ -498,6 +529,9 @@ class MembershipStateMachine:
             wait = min(self._max_wait, self._interval / 2)
             if wait >= MIN_WAIT and not grant.stop:
                 self.due -= wait  # the next renewal is a long poll that ends when the interval does
+                if self._process_watch and self._process_watch.watching:
+                    # Only a request that is under way notices a restart of the agent, which ends its watch.
+                    self.due = min(self.due, max(now, request.sent + STANDBY_PAUSE))
 
     def _retry(self, now: float, why: str, kind: str, delay: float) -> None:
         """Selects the next node."""
@@ -510,6 +544,10 @@ class MembershipStateMachine:
         self.in_flight, self._prompt = None, True
         self._nodes.append(self._nodes.pop(0))
         self._failures += 1
+        if self._leaving and not self.grant and not leaves:  # the error of the work gets one attempt
+            self._reports_failure = False
+            self._send_now(now)
+            return
         if leaves:
             # If no node can serve, they may be electing a leader.
             self.due = now if self._failures < len(self._nodes) else now + random.uniform(0.25, 0.5)
@@ -525,6 +563,10 @@ class MembershipStateMachine:
             pause = max(pause, self._spread(now))
         left = self.grant.writes_end - now if self.grant else math.inf
         self.due = now + max(MIN_PAUSE / 2, min(pause + min(delay, MAX_RETRY_AFTER), left / 8))
+
+
+def _end_of_work(epoch: int, how: str, lasted: float, failure: Optional[str]) -> str:
+    return "the work of epoch %d %s after %.1f s%s" % (epoch, how, lasted, ": " + failure if failure else "")
 
 
 def _epoch(response: Optional[Response]) -> int:

@@ -7,23 +7,27 @@ from unittest import mock
 
 from coordinator._checkpoints import Write
 from coordinator._clock import LeaseClock
-from coordinator._limits import spread_priority
+from coordinator._limits import shortened, spread_priority
+from coordinator._process import ProcessWatch
 from coordinator._state_machine import ConnectionClosed, MembershipStateMachine
 
 TABLE = json.loads((Path(__file__).resolve().parents[2] / "conformance" / "cases.json").read_text("utf-8"))
 NODES = ["http://n1", "http://n2", "http://n3"]
+SOCKETS = ["unix:/run/agent/http.sock"]
 
 
 class Run:
     """One case: the client with scripted nodes and clocks."""
 
-    def __init__(self, progress_deadline, lease_ttl):
+    def __init__(self, progress_deadline, lease_ttl, supersedes=(), ends_with_process=False, nodes=None):
         self.monotonic, self.uptime = 1000.0, 5000.0
         self.clock = LeaseClock(lambda: self.monotonic, lambda: self.uptime)
         self.log = mock.Mock()
         self.writes = []
+        watch = ProcessWatch("billing", {"pid": 7, "startTicks": "123"}, self.log) if ends_with_process else None
         self.machine = MembershipStateMachine(
-            "billing", "billing-1", NODES, 5, self.log, progress_deadline, leaseTtlMs=lease_ttl and str(lease_ttl * 1000)
+            "billing", "billing-1", nodes or (SOCKETS if watch else NODES), 5, self.log, progress_deadline, supersedes, watch,
+            leaseTtlMs=lease_ttl and str(lease_ttl * 1000),
         )
         self.sent = []
         self.expected = 0  # number of requests that the case has named
@@ -38,6 +42,8 @@ class Run:
         if request:
             assert not self.sent or int(request.body["seq"]) > int(self.sent[-1].body["seq"]), "seq must rise"
             assert request.body["incarnation"] == "5"
+            reason = request.body.get("unelectableReason", "")
+            assert len(reason) <= 256 and reason.encode("utf-8", "replace").decode() == reason, "a node rejects the reason"
             self.sent.append(request)
         if self.machine.grant and self.machine.grant not in self.grants:
             self.grants.append(self.machine.grant)
@@ -94,6 +100,8 @@ class Run:
                     assert (request.node == self.sent[0].node) == (value == "same")
                 elif name == "wait":
                     assert value[0] <= request.wait <= value[1] + 1e-3, "waits %s" % request.wait
+                elif name == "reasonBegins":
+                    assert request.body["unelectableReason"].startswith(value), request.body["unelectableReason"]
                 elif name == "leave":
                     assert request.leaves == bool(value)
                 else:
@@ -113,7 +121,11 @@ class Run:
         elif "hold" in step:
             self.advance(self.sent[-1].wait)
         elif "unelectable" in step:
-            self.machine.set_unelectable(self.clock(), step["unelectable"])
+            self.machine.set_unelectable(self.clock(), step["unelectable"] and shortened(step["unelectable"]))
+        elif "stops" in step:
+            assert self.grants[0].stop_reason(self.clock()) == step["stops"], self.grants[0].stop_reason(self.clock())
+        elif "unwatched" in step:
+            assert sum("no agent watches" in call[0][0] for call in self.log.warning.call_args_list) == step["unwatched"]
         elif "update" in step:
             self.machine.update(self.clock(), **step["update"])
         elif "progress" in step:
@@ -157,7 +169,9 @@ def _test(case):
     def test(self):
         self.addCleanup(random.seed)
         random.seed(case["name"])
-        run = Run(case.get("progressDeadline", float("inf")), case.get("leaseTtl"))
+        run = Run(
+            case.get("progressDeadline", float("inf")), case.get("leaseTtl"), case.get("supersedes", ()), "endsWithProcess" in case
+        )
         for number, step in enumerate(case["steps"], 1):
             try:
                 run.check(step)

@@ -213,8 +213,7 @@ class MemberTest(unittest.TestCase):
         node = self.node(role="ROLE_SUPERSEDED")
         with self.assertRaises(Superseded), Member("billing", "a", [node.url]) as member:
             next(iter(member))
-        # A leave is repeated if its response takes two seconds.
-        self.assertRegex(" ".join(path.rpartition(":")[2] for path, _ in node.requests), "^checkIn( leave){1,3}$")
+        self.assertEqual([path.rpartition(":")[2] for path, _ in node.requests], ["checkIn", "leave"])
 
     def test_coroutine_is_cancelled_when_it_must_stop(self):
         done = []
