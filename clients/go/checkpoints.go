@@ -37,6 +37,7 @@ func (e *CheckpointError) Error() string { return e.Reason + ": " + e.Message }
 func ReadCheckpoints(ctx context.Context) Checkpoints {
 	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
 	if !found {
+		warnOfOtherContext("ReadCheckpoints")
 		return Checkpoints{}
 	}
 	lease.run.mutex.Lock()

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 )
@@ -32,6 +33,9 @@ func newConnection(node, credentials string, config *tls.Config) *connection {
 
 func (c *connection) dial(_ context.Context, network, address string) (net.Conn, error) {
 	dialer := net.Dialer{KeepAlive: -1} // each request has a timeout
+	if strings.HasPrefix(c.node, unixPrefix) {
+		network, address = "unix", c.node[len(unixPrefix):]
+	}
 	socket, err := dialer.DialContext(c.open, network, address)
 	if err != nil {
 		return nil, err

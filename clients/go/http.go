@@ -76,6 +76,8 @@ func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 		err = errors.New("no response in time")
 	case reused.Load() && (response == nil || result.status == 408): // with 408, some proxies close an idle connection
 		err = errClosed
+	case err != nil:
+		err = withSocketHint(r.node, err)
 	}
 	if err != nil || result.status == 401 { // the certificate of this connection may have expired
 		link.close()
@@ -135,7 +137,11 @@ func (m Member) post(ctx context.Context, r *request) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	call, err := http.NewRequestWithContext(ctx, http.MethodPost, r.node+r.path, bytes.NewReader(body))
+	origin := r.node
+	if strings.HasPrefix(origin, unixPrefix) {
+		origin = "http://localhost" // The connection dials the socket.
+	}
+	call, err := http.NewRequestWithContext(ctx, http.MethodPost, origin+r.path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

@@ -39,8 +39,8 @@ func (m Member) validate() error {
 		return invalid("the number of Labels", "at most 16", len(m.Labels))
 	case !resourcePattern.MatchString(m.SignedTokensFor):
 		return invalid("SignedTokensFor", "at most 256 characters that are allowed in a URI", m.SignedTokensFor)
-	case m.ProgressDeadline < 0:
-		return invalid("ProgressDeadline", "positive, or 0 for none", m.ProgressDeadline)
+	case m.ProgressDeadline != 0 && m.ProgressDeadline < time.Millisecond:
+		return invalid("ProgressDeadline", "at least 1 ms, or 0 for none", m.ProgressDeadline)
 	}
 	for key, value := range m.Labels {
 		if !labelPattern.MatchString(key) {

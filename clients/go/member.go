@@ -52,6 +52,12 @@ type Member struct {
 	Spread bool
 	// Standalone is for development: there is no cluster, and every instance is primary.
 	Standalone bool
+	// EndsWithProcess lets the agent end the lease when this process has exited. It needs the agent's socket in Nodes, such as
+	// unix:/run/coordinator-agent/http.sock. Don't set it if child processes do the work.
+	EndsWithProcess bool
+	// StateDir is a local directory by which a restarted process ends the lease of its dead predecessor; see ErrStateDirLocked.
+	// Don't set it if child processes do the work.
+	StateDir string
 	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
 	OnPrimaryChange func(primary *Primary)
 }
@@ -106,6 +112,17 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	}
 	incarnation := binary.BigEndian.Uint64(random[:])>>1 | 1 // identifies this run
 	logger := newAsyncLog(m.Logger)
+	var state *stateDir
+	if m.StateDir != "" && !m.Standalone {
+		state, err = lockStateDir(m, incarnation, func(warning string) { logger.Printf("%s/%s: %s", m.Pool, m.Instance, warning) })
+		if err != nil {
+			close(logger)
+			return nil, fmt.Errorf("can't use StateDir: %w", err)
+		}
+	}
+	if work == nil {
+		work = holdLease
+	}
 	r := &run{
 		member:  m,
 		clock:   newLeaseClock(monotonic, uptime),
@@ -124,8 +141,20 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		r.machine.setUnelectable(r.clock.now(), shortened(m.UnelectableReason))
 	}
 	membership := &Membership{run: r, done: make(chan struct{})}
+	ended, unlocked := make(chan struct{}), make(chan struct{})
+	if state == nil {
+		close(unlocked)
+	} else {
+		r.machine.supersedes = state.deadRuns
+		go func() {
+			defer close(unlocked)
+			state.keepUntil(ended, r.machine.registered, incarnation)
+		}()
+	}
 	go func() {
 		membership.err = r.loop(ctx, work)
+		close(ended)
+		<-unlocked
 		r.transport.close()
 		close(logger)
 		close(membership.done)
@@ -146,6 +175,8 @@ type run struct {
 	mutex   sync.Mutex // guards the member, the state machine and its grants
 	member  Member
 	machine *stateMachine
+
+	jobLease *leaseContext // of the work that runs, while jobs may begin
 }
 
 func (r *run) loop(ctx context.Context, work Work) error {
@@ -190,10 +221,17 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		case held != nil:
 			inner, cancel := context.WithCancel(ctx)
 			working = &leaseContext{inner, cancel, r, held}
+			r.jobLease = working
 			go func(ctx *leaseContext) {
 				err := errors.New("the work has ended its goroutine") // by runtime.Goexit, as t.FailNow does
 				defer func() { stopped <- err }()
-				err = work(ctx, ctx.grant.epoch)
+				returned := make(chan struct{})
+				go func() { // Its own goroutine, so that a panic ends the process without waiting for jobs.
+					defer close(returned)
+					err = work(ctx, ctx.grant.epoch)
+				}()
+				<-returned
+				r.awaitJobs(ctx)
 			}(working)
 		}
 
@@ -279,7 +317,11 @@ func (c *leaseContext) Err() error {
 // nodeURLs parses a list of URLs, separated by commas or spaces. The scheme may be omitted; https admits no other.
 func nodeURLs(text, scheme string) (urls []string, err error) {
 	for _, each := range strings.Fields(strings.NewReplacer(",", " ", `"`, " ", "'", " ").Replace(text)) {
-		if each = strings.TrimRight(each, "/"); each != "" {
+		if strings.HasPrefix(each, unixPrefix+"/") {
+			urls = append(urls, unixPrefix+"/"+strings.TrimLeft(each[len(unixPrefix):], "/"))
+		} else if strings.HasPrefix(each, unixPrefix) && strings.Trim(each[len(unixPrefix):], "0123456789/") != "" { // not host:port
+			return nil, fmt.Errorf("the path of a socket must begin with /, was %s", each)
+		} else if each = strings.TrimRight(each, "/"); each != "" {
 			if !strings.Contains(each, "://") {
 				each = scheme + "://" + each
 			}

@@ -15,7 +15,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"runtime"
 	"sort"
 	"strconv"
@@ -258,15 +257,25 @@ func TestRunsDifferInTheirPauses(t *testing.T) {
 	}
 }
 
+// patientTransport never gives a request up, so a pause of the machine causes no repetition.
+type patientTransport struct{ transport }
+
+func (p patientTransport) send(ctx context.Context, r *request) outcome {
+	unhurried := *r
+	unhurried.timeout = time.Hour
+	return p.transport.send(ctx, &unhurried)
+}
+
 func TestSupersededRunEnds(t *testing.T) {
 	node := startNode(t, "0", "ROLE_SUPERSEDED", nil)
+	defer func(real func(Member) transport) { newTransport = real }(newTransport)
+	newTransport = func(m Member) transport { return patientTransport{&httpTransport{member: m}} }
 	err := node.member().Run(context.Background(), nil)
 	verbs := ""
 	for _, each := range node.received() {
 		verbs += each.URL.Path[strings.LastIndex(each.URL.Path, ":"):]
 	}
-	// A leave is repeated if its response takes two seconds.
-	if err != ErrSuperseded || !regexp.MustCompile("^:checkIn(:leave){1,3}$").MatchString(verbs) {
+	if err != ErrSuperseded || verbs != ":checkIn:leave" {
 		t.Error(err, verbs)
 	}
 }

@@ -116,6 +116,8 @@ func Progress(ctx context.Context) {
 		lease.run.mutex.Lock()
 		defer lease.run.mutex.Unlock()
 		lease.run.machine.progress(lease.run.clock.now(), lease.grant)
+	} else {
+		warnOfOtherContext("Progress")
 	}
 }
 
@@ -124,6 +126,7 @@ func Progress(ctx context.Context) {
 func SignedToken(ctx context.Context) string {
 	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
 	if !found {
+		warnOfOtherContext("SignedToken")
 		return ""
 	}
 	lease.run.mutex.Lock()

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -44,6 +45,7 @@ type grant struct {
 	begin       time.Duration
 	stalls      time.Duration // unless the work reports progress
 	signedToken string
+	jobs        sync.WaitGroup // calls of PrimaryOnly that run
 
 	checkpoints Checkpoints
 	queue       checkpointQueue
@@ -104,6 +106,10 @@ type stateMachine struct {
 	last                  response
 	interval              time.Duration // between check-ins, by the last response
 
+	declaration processDeclaration
+	supersedes  []string      // dead runs, until the cluster has registered this one
+	registered  chan struct{} // closed then, if there were any
+
 	superseded    bool
 	statesLeaseAt time.Duration
 	notices       map[string]bool // that were logged
@@ -156,6 +162,8 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 		random:      random,
 		logged:      map[string]bool{},
 
+		declaration:      processDeclaration{wanted: m.EndsWithProcess && !m.Standalone, process: currentProcess()},
+		registered:       make(chan struct{}),
 		notices:          map[string]bool{},
 		first:            nodes[0],
 		returnAt:         never,
@@ -206,6 +214,10 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	}
 	if reason := m.unelectableReason(); reason != "" {
 		r.body["electable"], r.body["unelectableReason"] = false, reason
+	}
+	m.declareProcess(now, r)
+	if len(m.supersedes) > 0 {
+		r.body["supersedes"] = m.supersedes
 	}
 	if m.nonce != "" {
 		r.body["nonce"] = m.nonce
@@ -274,6 +286,12 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 	}
 	if r.leaves && !transient { // also if it is rejected
 		m.left()
+		return
+	}
+	if status == 400 && r.body["endsWithProcess"] != nil && strings.Contains(string(body), "endsWithProcess: unknown field") {
+		m.declaration.resumesAt = now + oldAgents
+		m.applyProcessWatch(r, nil)
+		m.repeat(now, true)
 		return
 	}
 	if status == 400 && r.body["leaseTtlMs"] != nil && strings.Contains(string(body), "leaseTtlMs: unknown field") {
@@ -570,6 +588,11 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.nonce, m.challenges = "", 0
 	}
 	m.notice(a.notice)
+	m.applyProcessWatch(r, a.processWatch)
+	if len(m.supersedes) > 0 && !challenged && a.role != "ROLE_SUPERSEDED" {
+		m.supersedes = nil
+		close(m.registered)
+	}
 	if m.grant != nil {
 		m.grant.queue.answered(a.epoch, a.writeOutcome, a.writeMessage, a.checkpoints != nil)
 	}
@@ -661,7 +684,10 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		}
 		m.renewBy = m.due
 		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && !m.grant.stop {
-			m.due -= wait // the next renewal is a long poll that ends when the interval does
+			m.due -= wait              // the next renewal is a long poll that ends when the interval does
+			if m.declaration.watched { // only a request that is under way notices that the agent has restarted
+				m.due = shorter(m.due, longer(now, r.sent+standbyPause))
+			}
 		}
 	}
 }
@@ -724,6 +750,7 @@ type response struct {
 	paused             bool
 
 	checkpoints                        *Checkpoints // nil: no change
+	processWatch                       *processWatch
 	knowsCheckpoints                   bool
 	writeOutcome, writeMessage, notice string
 }
@@ -743,12 +770,13 @@ func parse(body []byte) (response, error) {
 		Checkpoints     *Checkpoints
 		CheckpointWrite struct{ Outcome, Message string }
 		LeaseTTLNotice  *string
+		ProcessWatch    *processWatch
 	}
 	if err := json.Unmarshal(body, &raw); err != nil {
 		return response{}, err
 	}
 	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
-	a.nextInLine, a.paused = raw.NextInLine, raw.Paused
+	a.nextInLine, a.paused, a.processWatch = raw.NextInLine, raw.Paused, raw.ProcessWatch
 	// Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends the notice.
 	a.checkpoints, a.knowsCheckpoints = raw.Checkpoints, raw.Checkpoints != nil || raw.LeaseTTLNotice != nil
 	if raw.LeaseTTLNotice != nil {

@@ -1,0 +1,88 @@
+package coordinator
+
+import (
+	"errors"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	unixPrefix = "unix:"
+	oldAgents  = 10 * time.Minute // how long the process isn't declared after an agent has rejected that field
+)
+
+// processIdentity is this process as it sees itself. The agent compares it with the peer of its socket.
+type processIdentity struct {
+	Pid        int    `json:"pid"`
+	StartTicks uint64 `json:"startTicks,string"`
+}
+
+// currentProcess returns nil on a system without /proc.
+func currentProcess() *processIdentity {
+	const startTicksField = 19 // counted from the field after the name of the command
+	stat, _ := os.ReadFile("/proc/self/stat")
+	// The name of the command is in parentheses, and may itself contain spaces and parentheses.
+	fields := strings.Fields(string(stat[strings.LastIndex(string(stat), ")")+1:]))
+	if len(fields) <= startTicksField {
+		return nil
+	}
+	ticks, err := strconv.ParseUint(fields[startTicksField], 10, 64)
+	if err != nil {
+		return nil
+	}
+	return &processIdentity{os.Getpid(), ticks}
+}
+
+// processDeclaration is the state of Member.EndsWithProcess.
+type processDeclaration struct {
+	wanted, warned, watched bool
+	process                 *processIdentity
+	resumesAt               time.Duration // after an old agent has rejected the field
+}
+
+type processWatch struct {
+	Watching bool
+	Problem  string
+}
+
+func (m *stateMachine) declareProcess(now time.Duration, r *request) {
+	switch {
+	case !m.declaration.wanted || now < m.declaration.resumesAt:
+	case m.declaration.process == nil:
+		m.notWatched("this system has no /proc, by which an agent could identify the process")
+	case !strings.HasPrefix(r.node, unixPrefix):
+		m.notWatched(r.node + " is not the socket of an agent, such as unix:/run/coordinator-agent/http.sock")
+	default:
+		r.body["endsWithProcess"] = m.declaration.process
+	}
+}
+
+func (m *stateMachine) applyProcessWatch(r *request, watch *processWatch) {
+	switch {
+	case r.body["endsWithProcess"] == nil:
+	case watch == nil:
+		m.notWatched("the socket belongs to a node, or to an agent of 1.0.0 or earlier")
+	case !watch.Watching:
+		m.notWatched(watch.Problem)
+	default:
+		m.declaration.watched = true
+	}
+}
+
+func (m *stateMachine) notWatched(problem string) {
+	m.declaration.watched = false
+	if !m.declaration.warned {
+		m.declaration.warned = true
+		m.logger.Printf("%s: no agent watches this process, so after a crash its lease has to run out: %s", m.name, problem)
+	}
+}
+
+// withSocketHint explains the response of an agent's socket for gRPC.
+func withSocketHint(node string, err error) error {
+	if strings.HasPrefix(node, unixPrefix) && (strings.HasSuffix(node, "/api.sock") || strings.Contains(err.Error(), "malformed HTTP")) {
+		return errors.New(err.Error() + " (the Go client needs the agent's socket for HTTP, http.sock)")
+	}
+	return err
+}
