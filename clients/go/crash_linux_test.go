@@ -61,6 +61,9 @@ func TestJobHoldsTheLeaseAndIsSkippedOnAStandby(t *testing.T) {
 	job := membership.PrimaryOnly(func(ctx context.Context, _ uint64) error {
 		membership.Unelectable("sick")
 		<-ctx.Done()
+		if reason := StopReason(ctx); reason != "UNELECTABLE" {
+			t.Error(reason)
+		}
 		return WriteCheckpoints(ctx, map[string]string{"last": "1"})
 	})
 	var err error

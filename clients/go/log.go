@@ -2,7 +2,6 @@ package coordinator
 
 import (
 	"fmt"
-	"log"
 	"time"
 )
 
@@ -19,23 +18,26 @@ type printer interface {
 type asyncLog chan logLine
 
 type logLine struct {
-	text    string
-	written chan struct{}
+	text      string
+	isWarning bool
+	written   chan struct{}
 }
 
-func newAsyncLog(logger *log.Logger) asyncLog {
+func newAsyncLog(output func(logLine)) asyncLog {
 	lines := make(asyncLog, maxWaiting)
 	go func() {
 		for line := range lines {
-			logger.Print(line.text)
+			output(line)
 			close(line.written)
 		}
 	}()
 	return lines
 }
 
-func (l asyncLog) Printf(format string, args ...any) {
-	line := logLine{fmt.Sprintf(format, args...), make(chan struct{})}
+func (l asyncLog) Printf(format string, args ...any) { l.write(fmt.Sprintf(format, args...), false) }
+
+func (l asyncLog) write(text string, isWarning bool) {
+	line := logLine{text, isWarning, make(chan struct{})}
 	select {
 	case l <- line:
 	default:

@@ -37,6 +37,7 @@ type Member struct {
 	CA, Certificate, Key, TokenFile string
 
 	Logger *log.Logger // default: log.Default()
+	Slog   LevelLogger // replaces Logger: a *slog.Logger, which receives problems as warnings
 
 	// UnelectableReason makes the instance unelectable from its start until Membership.Electable.
 	UnelectableReason string
@@ -67,7 +68,7 @@ type Member struct {
 type Work func(ctx context.Context, epoch uint64) error
 
 // Run runs the work whenever this instance is primary, until ctx is done. Then it stops the work, releases the lease and
-// returns nil.
+// returns nil, or the *CheckpointError that the stopping work has returned.
 //
 // The instance holds the lease for as long as the work runs. If the work returns early, another instance takes over. If
 // it returns an error while it needn't stop, the instance leaves the pool, and Run returns that error; see Retry.
@@ -111,10 +112,10 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		return nil, err
 	}
 	incarnation := binary.BigEndian.Uint64(random[:])>>1 | 1 // identifies this run
-	logger := newAsyncLog(m.Logger)
+	logger := newAsyncLog(m.writeLog)
 	var state *stateDir
 	if m.StateDir != "" && !m.Standalone {
-		state, err = lockStateDir(m, incarnation, func(warning string) { logger.Printf("%s/%s: %s", m.Pool, m.Instance, warning) })
+		state, err = lockStateDir(m, incarnation, func(warning string) { warnf(logger, "%s/%s: %s", m.Pool, m.Instance, warning) })
 		if err != nil {
 			close(logger)
 			return nil, fmt.Errorf("can't use StateDir: %w", err)
@@ -131,7 +132,7 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		changed: make(chan struct{}, 1),
 	}
 	if m.Standalone {
-		logger.Printf("%s/%s: standalone: there is no cluster, and every instance is primary", m.Pool, m.Instance)
+		warnf(logger, "%s/%s: standalone: there is no cluster, and every instance is primary", m.Pool, m.Instance)
 		r.transport = &standaloneNode{instance: m.Instance}
 	} else {
 		logger.Printf("%s/%s: checking in at %s", m.Pool, m.Instance, strings.Join(nodes, ", "))
@@ -262,15 +263,20 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			if ctx.Err() != nil {
 				r.machine.leave(now)
 			}
+			hasFailed := false
 			if asked := working.grant.mustStop(now); asked && (errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err())) {
 				err = nil
 			} else if err != nil && !asked && !r.member.Retry {
-				failure, leave = err, nil
-				r.machine.leave(now)
+				failure, leave, hasFailed = err, nil, true
+			} else if r.machine.leaving && errors.As(err, new(*CheckpointError)) { // the last checkpoint is lost
+				failure = err
 			}
 			working.cancel()
 			r.machine.workEnded(now, working.grant, err)
 			r.machine.stopped(now, working.grant)
+			if hasFailed {
+				r.machine.leaveAfterReport(now)
+			}
 			working = nil
 		}
 		pause.Stop()

@@ -27,7 +27,7 @@ func (m *Membership) PrimaryOnly(work Work) Job {
 		err := work(lease, lease.grant.epoch)
 		if err != nil && !errors.Is(err, lease.Err()) {
 			machine := m.run.machine
-			machine.logger.Printf("%s: a job of epoch %d has failed: %v", machine.name, lease.grant.epoch, err)
+			warnf(machine.logger, "%s: a job of epoch %d has failed: %v", machine.name, lease.grant.epoch, err)
 		}
 		return err
 	}

@@ -75,7 +75,7 @@ func (m *stateMachine) notWatched(problem string) {
 	m.declaration.watched = false
 	if !m.declaration.warned {
 		m.declaration.warned = true
-		m.logger.Printf("%s: no agent watches this process, so after a crash its lease has to run out: %s", m.name, problem)
+		warnf(m.logger, "%s: no agent watches this process, so after a crash its lease has to run out: %s", m.name, problem)
 	}
 }
 

@@ -38,9 +38,10 @@ const (
 
 // grant is one grant of the lease. Once it has ended it never returns.
 type grant struct {
-	epoch uint64
-	end   time.Duration
-	stop  bool // the work was asked to stop
+	epoch  uint64
+	end    time.Duration
+	stop   bool   // the work was asked to stop
+	reason string // why; see StopReason
 
 	begin       time.Duration
 	stalls      time.Duration // unless the work reports progress
@@ -87,17 +88,18 @@ type stateMachine struct {
 	logger      printer
 	random      *rand.Rand // not the global one, which is the same in all processes before Go 1.20
 
-	seq        uint64
-	nonce      string
-	challenges int
-	known      bool   // whether it is known that no lease is held
-	released   uint64 // epoch that was given up, until a node has confirmed it
-	highest    uint64 // highest epoch that has been held
-	failures   int
-	leaving    bool
-	givesUp    time.Duration   // when leaving; 0 before
-	role       string          // last logged role
-	logged     map[string]bool // failures logged since the last response
+	seq            uint64
+	nonce          string
+	challenges     int
+	known          bool   // whether it is known that no lease is held
+	released       uint64 // epoch that was given up, until a node has confirmed it
+	highest        uint64 // highest epoch that has been held
+	failures       int
+	leaving        bool
+	reportsFailure bool            // one more check-in comes before the leave
+	givesUp        time.Duration   // when leaving; 0 before
+	role           string          // last logged role
+	logged         map[string]bool // failures logged since the last response
 
 	prompt                bool          // whether the next response must not be delayed
 	renewBy               time.Duration // when the next renewal must be confirmed
@@ -182,7 +184,7 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 	r := &request{
 		node:   m.nodes[0],
 		body:   map[string]any{"incarnation": text(m.incarnation), "seq": text(m.seq)},
-		leaves: m.leaving && m.grant == nil,
+		leaves: m.leaving && m.grant == nil && !m.reportsFailure,
 		sent:   now,
 	}
 	if r.leaves {
@@ -193,6 +195,9 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 	} else {
 		r.path, r.timeout = m.path+":checkIn", maxTimeout
 		m.prompt = m.prompt || m.isWriting()
+		if m.reportsFailure && m.grant == nil {
+			m.reportsFailure, m.prompt, r.timeout = false, true, 2*time.Second
+		}
 		if m.returning && !m.prompt && !m.leaving {
 			r.node, r.returns, r.timeout = m.first, true, shorter(returnTimeout, m.interval/4)
 		}
@@ -312,7 +317,7 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 	}
 	if status == 400 && m.last.seq == 0 && strings.Contains(string(body), `"INVALID_FIELD"`) {
 		m.over, m.inFlight, m.failure = "rejected", nil, message(body)
-		m.logger.Printf("%s: the cluster can never accept this instance: %s", m.name, m.failure)
+		warnf(m.logger, "%s: the cluster can never accept this instance: %s", m.name, m.failure)
 		return
 	}
 	if (status == 502 || status == 504) && m.shortensWaits(now, r, status == 504) {
@@ -418,7 +423,11 @@ func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
 			line += fmt.Sprintf("; unelectable for %.0f s. The lease is held only while the work runs", m.rest.Seconds())
 		}
 	}
-	m.logger.Printf("%s: %s", m.name, line)
+	if failure != nil {
+		warnf(m.logger, "%s: %s", m.name, line)
+	} else {
+		m.logger.Printf("%s: %s", m.name, line)
+	}
 }
 
 // update reports the attributes of this member.
@@ -441,9 +450,9 @@ func (m *stateMachine) setUnelectable(now time.Duration, reason string) {
 		return
 	}
 	if m.grant != nil {
-		m.grant.stop = true
+		m.grant.askToStop(now, "UNELECTABLE")
 	}
-	m.logger.Printf("%s: unelectable: %s", m.name, reason)
+	warnf(m.logger, "%s: unelectable: %s", m.name, reason)
 }
 
 func (m *stateMachine) unelectableReason() string {
@@ -469,7 +478,8 @@ func (m *stateMachine) stopped(now time.Duration, g *grant) {
 			m.fitAt = now + time.Second
 		}
 		g.releases = !g.mustStop(now)
-		g.stop, g.stopped = true, true
+		g.askToStop(now, "RELEASED")
+		g.stopped = true
 		g.end = shorter(g.end, now+leavePatience) // for writes that still wait
 		g.replacedEnd = shorter(g.replacedEnd, now+leavePatience)
 		m.expire(now)
@@ -502,7 +512,7 @@ func (m *stateMachine) left() {
 func (m *stateMachine) notice(text string) {
 	if text != "" && !m.notices[text] && len(m.notices) < maxNotices {
 		m.notices[text] = true
-		m.logger.Printf("%s: the stated lease is not used: %s", m.name, text)
+		warnf(m.logger, "%s: the stated lease is not used: %s", m.name, text)
 	}
 }
 
@@ -513,10 +523,16 @@ func (m *stateMachine) leave(now time.Duration) {
 	}
 	m.leaving = true
 	if m.grant != nil {
-		m.grant.stop = true
+		m.grant.askToStop(now, "CLOSED")
 	} else {
 		m.sendNow(now)
 	}
+}
+
+// leaveAfterReport leaves after failed work. Only a check-in can carry the error into the history, so one is tried first.
+func (m *stateMachine) leaveAfterReport(now time.Duration) {
+	m.reportsFailure = true
+	m.leave(now)
 }
 
 func (m *stateMachine) sendNow(now time.Duration) {
@@ -526,7 +542,7 @@ func (m *stateMachine) sendNow(now time.Duration) {
 
 func (m *stateMachine) expire(now time.Duration) {
 	if m.grant != nil && now >= m.grant.end && !m.grant.stop {
-		m.logger.Printf("%s: the lease has ended", m.name)
+		warnf(m.logger, "%s: the lease has ended", m.name)
 		m.grant.stop = true
 	}
 	if m.grant != nil && now >= m.grant.writesEnd() {
@@ -543,16 +559,16 @@ func (m *stateMachine) expire(now time.Duration) {
 		m.grant.stop = true
 		m.unfit = fmt.Sprintf("the work has made no progress for %g s", m.progressDeadline.Seconds())
 		m.reportSoon(now)
-		m.logger.Printf("%s: %s, and must stop", m.name, m.unfit)
+		warnf(m.logger, "%s: %s, and must stop", m.name, m.unfit)
 	}
 	if now >= m.fitAt {
 		m.unfit, m.fitAt, m.prompt = "", never, true
 	}
 }
 
-func (m *stateMachine) endLease(now time.Duration) {
+func (m *stateMachine) endLease(now time.Duration, reason string) {
 	if m.grant != nil {
-		m.grant.stop = true
+		m.grant.askToStop(now, reason)
 		if now < m.grant.end {
 			m.grant.end = now
 		}
@@ -604,13 +620,13 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 				m.grant.checkpoints = *a.checkpoints
 			}
 		}
-		m.endLease(now)
+		m.endLease(now, "SUPERSEDED")
 		m.superseded = true
 		m.leave(now) // so that the next run needn't wait for the end of this run's lease
 	case "ROLE_PRIMARY", "ROLE_DRAINING":
 		m.applyPrimary(now, r, a)
 	case "ROLE_STANDBY", "ROLE_UNELECTABLE":
-		m.endLease(now)
+		m.endLease(now, "EPOCH_ENDED")
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
@@ -628,7 +644,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.due = shorter(m.due, now+minPause)
 	}
 	m.prompt = m.prompt || news && r.wait > 0 // changes of the primary come in groups
-	if m.isWriting() {
+	if m.isWriting() || m.leaving && m.grant == nil {
 		m.due = now
 	}
 	m.expire(now) // the release may have waited for this response
@@ -654,23 +670,25 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		if now < m.grant.end && m.grant.end < end && !m.grant.stopped {
 			m.grant.end = end
 		}
-		m.grant.stop = m.grant.stop || draining
+		if draining {
+			m.grant.askToStop(now, "STEP_DOWN")
+		}
 	case a.epoch <= m.highest || draining || m.leaving || m.unelectableReason() != "": // ended here, or ends before it begins
 		m.known = true
 		if m.highest < a.epoch {
-			m.endLease(now)
+			m.endLease(now, "EPOCH_ENDED")
 			m.highest = a.epoch
 		}
 		if r.body["holdingEpoch"] != "0" {
 			m.due = now
 		}
 	case now < end:
-		m.endLease(now) // the work of an older grant may still be stopping
+		m.endLease(now, "EPOCH_ENDED") // the work of an older grant may still be stopping
 		m.highest = a.epoch
 		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
 		if !a.knowsCheckpoints {
 			m.grant.checkpoints.MayBeOld = true
-			m.logger.Printf("%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0", m.name, r.node)
+			warnf(m.logger, "%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0", m.name, r.node)
 		}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
@@ -717,7 +735,7 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 	m.failure = fmt.Sprintf("no check-in at %s: %s", node, why)
 	if kind = node + " " + kind; !m.logged[kind] {
 		m.logged[kind] = true
-		m.logger.Printf("%s: %s", m.name, m.failure)
+		warnf(m.logger, "%s: %s", m.name, m.failure)
 	}
 	pause := maxPause
 	if m.failures < 7 {

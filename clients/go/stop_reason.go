@@ -1,0 +1,47 @@
+package coordinator
+
+import (
+	"context"
+	"time"
+)
+
+// StopReason returns why the work of this context must stop, or "" while it may continue. It is the first reason.
+//
+// The lease is held until the work has returned after STEP_DOWN, UNELECTABLE (also for a missed progress deadline), RELEASED
+// and CLOSED. It has already ended after LEASE_ENDED, EPOCH_ENDED and SUPERSEDED.
+func StopReason(ctx context.Context) string {
+	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
+	if !found {
+		warnOfOtherContext("StopReason")
+		return ""
+	}
+	lease.run.mutex.Lock()
+	defer lease.run.mutex.Unlock()
+	if reason := lease.grant.stopReason(lease.run.clock.now()); reason != "" || lease.Context.Err() == nil {
+		return reason
+	}
+	if lease.run.jobLease == lease { // The work still runs, so the application has ended the context.
+		return "CLOSED"
+	}
+	return "RELEASED"
+}
+
+func (g *grant) stopReason(now time.Duration) string {
+	switch {
+	case g.reason != "":
+		return g.reason
+	case now >= g.stalls && g.stalls < g.end:
+		return "UNELECTABLE"
+	case now >= g.end:
+		return "LEASE_ENDED"
+	}
+	return ""
+}
+
+// askToStop keeps the first reason.
+func (g *grant) askToStop(now time.Duration, reason string) {
+	if g.reason = g.stopReason(now); g.reason == "" {
+		g.reason = reason
+	}
+	g.stop = true
+}
