@@ -274,7 +274,8 @@ final class ConnectionManager implements ConnectionListener {
         switchEndpoint("retrying a stream");
     }
 
-    private Endpoint endpoint() {
+    /** Returns the endpoint of the {@link #current} connection. */
+    Endpoint endpoint() {
         return endpoints.get(Math.floorMod(position, endpoints.size()));
     }
 
@@ -300,7 +301,7 @@ final class ConnectionManager implements ConnectionListener {
         }
 
         void noResponse(Endpoint endpoint, String reason) {
-            unresponsive.put(endpoint, reason);
+            unresponsive.put(endpoint, reason + hint(endpoint, reason));
             if (unresponsive.size() == endpoints.size() && logged.addAll(withoutNumbers(unresponsive))) {
                 LOG.log(
                         Level.WARNING,
@@ -312,6 +313,15 @@ final class ConnectionManager implements ConnectionListener {
                                 .collect(Collectors.joining("; ")),
                         Integer.toString(Endpoint.DEFAULT_PORT));
             }
+        }
+
+        /** An agent has two sockets, and its socket for HTTP responds to gRPC with something that isn't HTTP/2. */
+        private static String hint(Endpoint endpoint, String reason) {
+            return endpoint instanceof UnixEndpoint socket
+                            && (socket.path().endsWith("http.sock") || reason.contains("http2 exception"))
+                    ? " (the Java client needs the agent's socket for gRPC, unix:"
+                            + socket.path().resolveSibling("api.sock") + ")"
+                    : "";
         }
 
         /** A coordinator can't serve a check-in at the moment. */

@@ -59,6 +59,7 @@ public final class Coordinator implements AutoCloseable {
         Executor callbacks = settings.callbacks().orElse(callbackThreads);
         this.clientContext = new DefaultMembership.ClientContext(
                 settings.clock(),
+                settings.host(),
                 eventLoop,
                 connectionManager,
                 settings.backoffPolicy(random),
@@ -110,7 +111,9 @@ public final class Coordinator implements AutoCloseable {
      * Membership#whilePrimary}.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed, or has 10000 memberships
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
+     *     has locked the member's state directory
+     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member) {
         return join(member, NO_LISTENER);
@@ -132,10 +135,12 @@ public final class Coordinator implements AutoCloseable {
      * });
      * }</pre>
      *
-     * <p>Returns at once: the first check-in is sent in the background.
+     * <p>Waits only for the member's state directory, if it has one. The first check-in is sent in the background.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed, or has 10000 memberships
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
+     *     has locked the member's state directory
+     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, PrimaryListener listener) {
         return join(member, Incarnation.random(), listener);
@@ -146,31 +151,51 @@ public final class Coordinator implements AutoCloseable {
      * dead.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed, or has 10000 memberships
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
+     *     has locked the member's state directory
+     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, Incarnation run, PrimaryListener listener) {
         InstanceRun instanceRun = new InstanceRun(member.pool(), member.instanceId(), run.number());
-        ReportedState reportedState = new ReportedState(member, Optional.empty());
-        DefaultMembership membership =
-                new DefaultMembership(instanceRun, run.supersedes(), reportedState, listener, clientContext);
+        requireRoomFor(instanceRun);
+        // Outside of the lock, because it waits for the disk.
+        RecordedRun recordedRun =
+                RecordedRun.begin(member, run, clientContext.host().stateStore(), clientContext.ownThreads());
+        DefaultMembership membership = new DefaultMembership(
+                instanceRun, recordedRun, new ReportedState(member, Optional.empty()), listener, clientContext);
+        try {
+            add(membership);
+        } catch (RuntimeException e) {
+            CompletableFuture<Void> unused = recordedRun.end();
+            throw e;
+        }
+        membership.start();
+        return membership;
+    }
+
+    private void add(DefaultMembership membership) {
+        InstanceRun instanceRun = membership.instanceRun();
+        synchronized (memberships) {
+            requireRoomFor(instanceRun);
+            DefaultMembership earlier = memberships.put(key(instanceRun.pool(), instanceRun.instanceId()), membership);
+            if (earlier != null) {
+                replaced.add(earlier);
+                CompletableFuture<Void> unused = earlier.termination().thenRun(() -> replaced.remove(earlier));
+            }
+        }
+    }
+
+    private void requireRoomFor(InstanceRun instanceRun) {
         synchronized (memberships) {
             if (closed || memberships.size() == MAX_MEMBERSHIPS) {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            String key = key(member.pool(), member.instanceId());
-            DefaultMembership earlier = memberships.get(key);
-            if (earlier != null) {
-                if (earlier.status().role() != MemberRole.SUPERSEDED) {
-                    throw new IllegalArgumentException("this client has already joined as " + instanceRun);
-                }
-                replaced.add(earlier);
-                CompletableFuture<Void> unused = earlier.termination().thenRun(() -> replaced.remove(earlier));
+            DefaultMembership earlier = memberships.get(key(instanceRun.pool(), instanceRun.instanceId()));
+            if (earlier != null && earlier.status().role() != MemberRole.SUPERSEDED) {
+                throw new IllegalArgumentException("this client has already joined as " + instanceRun);
             }
-            memberships.put(key, membership);
         }
-        membership.start();
-        return membership;
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
+import dev.coordinator.client.internal.StateStore;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.time.Time;
@@ -138,6 +139,13 @@ public final class CoordinatorBuilder {
         // One for all channels, so that one thread at a time reads the token.
         Optional<ClientInterceptor> interceptor = token.map(ClientToken::interceptor);
         return endpoint -> GrpcChannels.openForCheckIns(endpoint, channelCredentials, interceptor);
+    }
+
+    ClientHost host() {
+        return network.isPresent()
+                ? ClientHost.simulated(
+                        simulated.map(SimulationContext::stateStore).orElse(StateStore.NONE))
+                : ClientHost.real();
     }
 
     ThreadFactory taskThreads() {

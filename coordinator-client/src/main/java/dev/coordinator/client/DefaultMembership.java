@@ -8,6 +8,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.Role;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Membership that runs a {@link MembershipStateMachine} on the event loop: passes it the time and the responses, and performs the
@@ -47,6 +49,9 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
     private final InstanceRun instanceRun;
+    private final RecordedRun recordedRun;
+    private final ClientHost host;
+    private final Optional<ProcessDeclaration> processDeclaration;
     private final MembershipStateMachine stateMachine;
     private final LeaseClock clock;
     private final EventLoop eventLoop;
@@ -57,7 +62,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
     private final Executor callbacks;
-    private final Executor writeResults;
+    private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
@@ -72,37 +77,56 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private Optional<CheckInConnection> latestConnection = Optional.empty();
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
+    private long workBeginNanos;
+    /** The latest request to stop the application, unless it was cancelled. */
+    private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
+    /** Completes when the application has followed the latest request to stop. */
+    private CompletableFuture<Void> applicationStopped = CompletableFuture.completedFuture(null);
+    /** Incomplete while the state directory is being unlocked, which {@link #close} waits for. */
+    private volatile CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
 
     DefaultMembership(
             InstanceRun instanceRun,
-            List<Long> supersedes,
+            RecordedRun recordedRun,
             ReportedState reportedState,
             PrimaryListener listener,
             ClientContext context) {
         this.instanceRun = instanceRun;
         this.reportedState = reportedState;
-        this.stateMachine = new MembershipStateMachine(reportedState, supersedes, context.backoffPolicy());
+        this.recordedRun = recordedRun;
+        this.host = context.host();
+        this.processDeclaration = reportedState.member().endsWithProcess()
+                ? Optional.of(new ProcessDeclaration(
+                        host.process().get(), warning -> LOG.log(Level.WARNING, "{0} {1}", instanceRun, warning)))
+                : Optional.empty();
+        this.stateMachine = new MembershipStateMachine(
+                reportedState, recordedRun.incarnation().supersedes(), context.backoffPolicy());
         this.clock = context.clock();
         this.eventLoop = context.eventLoop();
         this.connectionManager = context.connectionManager();
         this.taskThreads = context.taskThreads();
         this.closeTimeout = context.closeTimeout();
         this.callbacks = context.callbacks();
-        this.writeResults = context.writeResults();
+        this.ownThreads = context.ownThreads();
         this.onEnded = context.onEnded();
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
     }
 
-    /** Objects that all memberships of a client share. */
+    /**
+     * Objects that all memberships of a client share.
+     *
+     * @param ownThreads for jobs that may block, and that must not wait for the application's callbacks
+     */
     record ClientContext(
             LeaseClock clock,
+            ClientHost host,
             EventLoop eventLoop,
             ConnectionManager connectionManager,
             BackoffPolicy backoffPolicy,
             Executor callbacks,
-            Executor writeResults,
+            Executor ownThreads,
             ThreadFactory taskThreads,
             Duration closeTimeout,
             Consumer<DefaultMembership> onEnded) {}
@@ -140,10 +164,17 @@ final class DefaultMembership implements Membership, ResponseHandler {
             leaseTtlNotice = notice;
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceRun, notice);
         }
+        boolean wasRegistered = snapshot.registered();
         apply(now -> {
             connectionManager.returnToFirstNode(now);
             return stateMachine.handleResponse(now, seq, response);
         });
+        if (!wasRegistered && snapshot.registered()) {
+            recordedRun.registered();
+        }
+        if (response.getRole() != Role.ROLE_SUPERSEDED) {
+            processDeclaration.ifPresent(declaration -> declaration.responseReceived(seq, response));
+        }
     }
 
     @Override
@@ -253,7 +284,18 @@ final class DefaultMembership implements Membership, ResponseHandler {
     @Override
     public CompletableFuture<Void> writeCheckpointsAsync(Epoch epoch, Map<String, String> values) {
         // Stages that the application adds must not run on the event loop.
-        return submit(epoch, values).whenCompleteAsync((confirmed, failure) -> {}, writeResults);
+        return submit(epoch, values)
+                .whenCompleteAsync(
+                        (confirmed, failure) -> {
+                            if (failure != null) { // The application may never look at the result.
+                                LOG.log(
+                                        Level.WARNING,
+                                        "{0} a write of checkpoints was not confirmed: {1}",
+                                        instanceRun,
+                                        String.valueOf(failure.getMessage()));
+                            }
+                        },
+                        ownThreads);
     }
 
     private CompletableFuture<Void> submit(Epoch epoch, Map<String, String> values) {
@@ -328,12 +370,33 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public Registration whilePrimary(PrimaryTask task) {
-        return register(task, end -> {});
+        return register(task, end -> {
+            if (!end.asked() && end.failure().isPresent()) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} stays primary although its task has failed. With whilePrimaryThenHandOver, another"
+                                + " instance would take over",
+                        instanceRun);
+            }
+        });
     }
 
     @Override
     public Registration whilePrimaryThenHandOver(PrimaryTask task) {
         return register(task, end -> eventLoop.execute(() -> apply(now -> stateMachine.workEnded(now, end))));
+    }
+
+    @Override
+    public Optional<StandbyReason> stopReason(Epoch epoch) {
+        if (canStart(epoch)) {
+            return Optional.empty();
+        }
+        // Without a request to stop, the lease has run out before the event loop has noticed it.
+        boolean isLatest = snapshot.checkpoints().epoch() == epoch.number();
+        return latestStop
+                .filter(stop -> stop.epoch().equals(epoch))
+                .map(Effect.StopApplication::reason)
+                .or(() -> Optional.of(isLatest ? StandbyReason.LEASE_ENDED : StandbyReason.EPOCH_ENDED));
     }
 
     @Override
@@ -365,8 +428,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
     }
 
     @Override
-    public void unelectable(String reason) {
-        updateReportedState(state -> state.withUnelectableReason(Optional.of(reason)));
+    public void unelectable(@Nullable String reason) {
+        updateReportedState(state -> state.withUnelectableReason(Optional.of(reason == null ? "" : reason)));
     }
 
     @Override
@@ -380,12 +443,27 @@ final class DefaultMembership implements Membership, ResponseHandler {
             throw new IllegalArgumentException(
                     "the pool and the instance id of a membership can't be changed: " + instanceRun);
         }
+        if (member.endsWithProcess() != member().endsWithProcess()
+                || !member.stateDirectory().equals(member().stateDirectory())) {
+            throw new IllegalArgumentException(
+                    "endsWithProcess and the state directory of a membership can't be changed: " + instanceRun
+                            + ". Derive the new member from membership.member()");
+        }
         updateReportedState(state -> state.withMember(member));
     }
 
     @Override
     public void release() {
         eventLoop.execute(() -> apply(stateMachine::release));
+    }
+
+    @Override
+    public void releaseAfterFailure(Epoch epoch, Throwable failure) {
+        Optional<String> error = Optional.of(String.valueOf(failure));
+        eventLoop.execute(() -> apply(now -> {
+            Duration lasted = Duration.ofNanos(now.earliestNanos() - workBeginNanos);
+            return stateMachine.workEnded(now, new WorkEnd(epoch, lasted, false, error));
+        }));
     }
 
     @Override
@@ -399,13 +477,15 @@ final class DefaultMembership implements Membership, ResponseHandler {
     /** Starts to leave without waiting for it. The membership ends within the close timeout. */
     void beginLeave() {
         eventLoop.execute(() -> {
+            isLeaving = true;
             if (termination.isDone()) {
+                unlockWhenStopped();
                 return;
             }
-            isLeaving = true;
             Future<?> unused =
                     eventLoop.schedule(closeTimeout, () -> apply(now -> stateMachine.abandon(StandbyReason.CLOSED)));
             apply(stateMachine::leave);
+            taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
         });
     }
 
@@ -414,13 +494,35 @@ final class DefaultMembership implements Membership, ResponseHandler {
                 || taskRunners.stream().anyMatch(PrimaryTaskRunner::isRunningOnCurrentThread);
     }
 
+    /** Isn't interruptible: shutdown code often runs on an interrupted thread, and must still release the lease. */
     void awaitTermination() {
-        try {
-            eventLoop.await(termination, closeTimeout.plusSeconds(1));
-        } catch (InterruptedException e) {
+        CompletableFuture<Void> closed = termination.thenCompose(ended -> unlocked);
+        boolean interrupted = Thread.interrupted();
+        for (boolean waits = true; waits; ) {
+            try {
+                eventLoop.await(closed, closeTimeout.plusSeconds(1));
+                waits = false;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} did not leave in time; a lease that it still holds will expire",
+                        instanceRun);
+                waits = false;
+            }
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.log(Level.WARNING, "{0} did not leave in time; a lease that it still holds will expire", instanceRun);
+        }
+    }
+
+    /** Work that ignores the request to stop keeps the state directory locked, so that no later run declares it dead. */
+    private void unlockWhenStopped() {
+        boolean hasStopped = applicationStopped.isDone();
+        CompletableFuture<Void> unlocking = applicationStopped.thenCompose(stopped -> recordedRun.end());
+        if (hasStopped) {
+            unlocked = unlocking;
         }
     }
 
@@ -446,6 +548,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             LeaseTime now = clock.read();
             boolean rested = stateMachine.restReason().isPresent();
             List<Effect> effects = input.apply(now);
+            rememberStartAndStop(now, effects);
             snapshot = stateMachine.snapshot();
             changeNotifiers.forEach(
                     notifier -> notifier.update(snapshot.status().primary()));
@@ -465,6 +568,19 @@ final class DefaultMembership implements Membership, ResponseHandler {
         }
     }
 
+    /** Comes before the new snapshot, so that a thread that sees the stop also finds its reason. */
+    private void rememberStartAndStop(LeaseTime now, List<Effect> effects) {
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.StartApplication) {
+                workBeginNanos = now.earliestNanos();
+            } else if (effect instanceof Effect.StopApplication stop) {
+                latestStop = Optional.of(stop);
+            } else if (effect instanceof Effect.ResumeApplication) {
+                latestStop = Optional.empty();
+            }
+        }
+    }
+
     /** After an internal error the client gives up the lease, because its state can't be relied on. */
     private void fail(Throwable e) {
         LOG.log(Level.ERROR, instanceRun + " internal error of the client, this membership has ended", e);
@@ -478,7 +594,11 @@ final class DefaultMembership implements Membership, ResponseHandler {
         if (effect instanceof Effect.Send send) {
             CheckInConnection connection = connectionManager.current();
             latestConnection = Optional.of(connection);
-            connection.send(instanceRun, send.message(), this);
+            MembershipRequest request = processDeclaration
+                    .map(declaration -> declaration.addTo(
+                            send.message(), host.isUnixSocket().test(connectionManager.endpoint())))
+                    .orElse(send.message());
+            connection.send(instanceRun, request, this);
         } else if (effect instanceof Effect.SwitchEndpoint switchEndpoint) {
             latestConnection.ifPresent(
                     connection -> connectionManager.reportUnresponsive(connection, switchEndpoint.timedOut()));
@@ -519,6 +639,9 @@ final class DefaultMembership implements Membership, ResponseHandler {
             pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
             wake.ifPresent(timer -> timer.cancel(false));
             onEnded.accept(this);
+            if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
+                unlockWhenStopped();
+            }
             termination.complete(null);
         } else {
             throw new IllegalStateException("unknown effect " + effect);
@@ -526,13 +649,14 @@ final class DefaultMembership implements Membership, ResponseHandler {
     }
 
     private void stopApplication(Effect.StopApplication stopApplication) {
+        latestStop = Optional.of(stopApplication);
         CompletableFuture<?>[] stops = Stream.concat(
                         Stream.of(listenerNotifier.notifyStandby(stopApplication.reason())),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<Void> unused = CompletableFuture.allOf(stops)
-                .thenRun(() -> eventLoop.execute(
-                        () -> apply(now -> stateMachine.applicationStopped(now, stopApplication.number()))));
+        applicationStopped = CompletableFuture.allOf(stops);
+        CompletableFuture<Void> unused = applicationStopped.thenRun(() ->
+                eventLoop.execute(() -> apply(now -> stateMachine.applicationStopped(now, stopApplication.number()))));
     }
 
     private void scheduleWake(LeaseTime now) {
@@ -543,7 +667,13 @@ final class DefaultMembership implements Membership, ResponseHandler {
         }
         Duration maxSleep = snapshot.held().isPresent() ? MAX_HOLDER_SLEEP : MAX_STANDBY_SLEEP;
         Duration until = now.remainingUntil(next).plus(TIMER_MARGIN);
-        wake = Optional.of(
-                eventLoop.schedule(until.compareTo(maxSleep) < 0 ? until : maxSleep, () -> apply(stateMachine::tick)));
+        wake = Optional.of(eventLoop.schedule(until.compareTo(maxSleep) < 0 ? until : maxSleep, this::onWake));
+    }
+
+    private void onWake() {
+        apply(stateMachine::tick);
+        if (isLeaving) {
+            taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
+        }
     }
 }

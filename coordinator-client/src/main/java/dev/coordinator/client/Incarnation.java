@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * <p>Most applications need only {@link Coordinator#join(Member)}, which draws a random incarnation. A process that
  * remembers its runs across restarts can replace its dead predecessor at once, instead of waiting until that one's
- * lease expires:
+ * lease expires. {@link Member#stateDirectory(java.nio.file.Path)} does that for you. To do it yourself:
  *
  * <ol>
  * <li>Draw a number with {@link #random()} and write it to a file.

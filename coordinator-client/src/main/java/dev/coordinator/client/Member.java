@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -31,6 +33,9 @@ import java.util.regex.Pattern;
  * @param leaseTtl lease that the application wants for its pool, from 1 s to 3 h; zero: no wish. An operator's settings win
  * @param spread whether the primaries of many pools spread over the instances; see {@link #effectivePriority()}. The
  *     priority must then be from -999 to 999
+ * @param endsWithProcess whether the agent may end the lease when this process has exited; see {@link
+ *     #endsWithProcess(boolean)}
+ * @param stateDirectory where the client records the runs of this instance; see {@link #stateDirectory(Path)}
  */
 public record Member(
         String pool,
@@ -39,7 +44,9 @@ public record Member(
         int priority,
         Map<String, String> labels,
         Duration leaseTtl,
-        boolean spread) {
+        boolean spread,
+        boolean endsWithProcess,
+        Optional<Path> stateDirectory) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]([A-Za-z0-9._:/-]*[A-Za-z0-9._:-])?");
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9._/-]{1,63}");
@@ -60,7 +67,20 @@ public record Member(
             check(LABEL.matcher(key).matches(), "label", "named by 1 to 63 of [A-Za-z0-9._/-]", key);
             check(value.length() <= MAX_TEXT, "label " + key, "at most 256 characters", value);
         });
+        stateDirectory.ifPresent(path -> check(!path.toString().isEmpty(), "stateDirectory", "a path", path));
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+    }
+
+    /** Creates a member that doesn't end with its process, and has no state directory. */
+    public Member(
+            String pool,
+            String instanceId,
+            String address,
+            int priority,
+            Map<String, String> labels,
+            Duration leaseTtl,
+            boolean spread) {
+        this(pool, instanceId, address, priority, labels, leaseTtl, spread, false, Optional.empty());
     }
 
     /** Creates a member that states no lease, and doesn't spread. */
@@ -79,17 +99,20 @@ public record Member(
 
     /** Returns a copy with another address. */
     public Member address(String newAddress) {
-        return new Member(pool, instanceId, newAddress, priority, labels, leaseTtl, spread);
+        return new Member(
+                pool, instanceId, newAddress, priority, labels, leaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
     /** Returns a copy with another priority. */
     public Member priority(int newPriority) {
-        return new Member(pool, instanceId, address, newPriority, labels, leaseTtl, spread);
+        return new Member(
+                pool, instanceId, address, newPriority, labels, leaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
     /** Returns a copy with these labels and no others. */
     public Member labels(Map<String, String> newLabels) {
-        return new Member(pool, instanceId, address, priority, newLabels, leaseTtl, spread);
+        return new Member(
+                pool, instanceId, address, priority, newLabels, leaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
     /** Returns a copy with one more label, or with another value of a label. */
@@ -101,17 +124,50 @@ public record Member(
 
     /** Returns a copy that states another lease for its pool. */
     public Member leaseTtl(Duration newLeaseTtl) {
-        return new Member(pool, instanceId, address, priority, labels, newLeaseTtl, spread);
+        return new Member(
+                pool, instanceId, address, priority, labels, newLeaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
     /** Returns a copy that spreads, or doesn't. */
     public Member spread(boolean newSpread) {
-        return new Member(pool, instanceId, address, priority, labels, leaseTtl, newSpread);
+        return new Member(
+                pool, instanceId, address, priority, labels, leaseTtl, newSpread, endsWithProcess, stateDirectory);
+    }
+
+    /**
+     * Returns a copy that declares that its work ends with this process, or doesn't. When the kernel confirms that the
+     * process has exited, the agent on its host ends the lease, and the next primary follows at once.
+     *
+     * <p><b>Don't declare it if child processes do the work</b>, because they can outlive this process. A write of the dead
+     * process can also still be on its way, so protect resources with the fencing token.
+     *
+     * <p>The client must be connected to the agent's socket, such as {@code unix:/run/coordinator-agent/api.sock}. If no
+     * agent watches the process, the client logs one warning, and after a crash the lease runs out as usual.
+     */
+    public Member endsWithProcess(boolean ends) {
+        return new Member(pool, instanceId, address, priority, labels, leaseTtl, spread, ends, stateDirectory);
+    }
+
+    /**
+     * Returns a copy that records its runs in this directory. After a crash, the restarted process then ends the lease of
+     * its dead predecessor, instead of waiting until that lease runs out.
+     *
+     * <p><b>Don't use it if child processes do the work</b>, because they can outlive this process.
+     *
+     * <p>{@link Coordinator#join} creates the directory and locks the files of this instance in it, until the membership is
+     * closed and its work has stopped, or the process has ended. Meanwhile, another run with the same instance id and
+     * directory can't join. The record counts only on Linux, on a local file system, and until the next boot; a copy never
+     * counts. Otherwise the client logs a warning, and waits for the old lease.
+     */
+    public Member stateDirectory(Path directory) {
+        return new Member(
+                pool, instanceId, address, priority, labels, leaseTtl, spread, endsWithProcess, Optional.of(directory));
     }
 
     /** Returns the same instance as a member of another pool. */
     public Member inPool(String otherPool) {
-        return new Member(otherPool, instanceId, address, priority, labels, leaseTtl, spread);
+        return new Member(
+                otherPool, instanceId, address, priority, labels, leaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Membership of one instance in one pool: checks in with the cluster, and tells whether the instance is primary.
@@ -179,6 +180,9 @@ public interface Membership extends AutoCloseable {
      * starts only after its previous run has returned. If the task was interrupted for a step-down that is then
      * cancelled, it runs again in the same epoch.
      *
+     * <p><b>If the task returns or throws, the instance stays primary without working.</b> Use {@link
+     * #whilePrimaryThenHandOver} unless other work of this instance needs the lease.
+     *
      * @return a registration; close it to unregister the task
      */
     Registration whilePrimary(PrimaryTask task);
@@ -203,6 +207,20 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
+     * Returns why the work of this epoch must stop; empty while it may continue. An interrupted task can ask this to decide
+     * whether it still has time to finish its batch. Needs no network.
+     *
+     * <p>It is the first reason, as {@link PrimaryListener#onStandby} receives it. The lease may have ended since: {@link
+     * #isPrimary()} tells that. The default, for other implementations than the client's, knows only {@link
+     * StandbyReason#EPOCH_ENDED}.
+     */
+    default Optional<StandbyReason> stopReason(Epoch epoch) {
+        return fencingToken().equals(OptionalLong.of(epoch.number()))
+                ? Optional.empty()
+                : Optional.of(StandbyReason.EPOCH_ENDED);
+    }
+
+    /**
      * Replaces this primary if its work hangs: from now on, and from the start of each epoch, the application must call
      * {@link #progress()} at least once per {@code limit}.
      *
@@ -224,9 +242,10 @@ public interface Membership extends AutoCloseable {
      * and interrupts the tasks. Then it releases the lease, and the cluster chooses another instance. In the meantime
      * the lease isn't renewed.
      *
-     * @param reason shown to operators; at most 256 characters
+     * @param reason shown to operators. Any text is accepted, also the message of an exception that has none: the client
+     *     shortens it to one line of 256 characters
      */
-    void unelectable(String reason);
+    void unelectable(@Nullable String reason);
 
     /** Declares that this instance may be primary again, after {@link #unelectable}. */
     void electable();
@@ -238,7 +257,8 @@ public interface Membership extends AutoCloseable {
      * membership.update(membership.member().priority(10));
      * }</pre>
      *
-     * @throws IllegalArgumentException if the pool or the instance id differs
+     * @throws IllegalArgumentException if the pool, the instance id, {@code endsWithProcess} or the state directory
+     *     differs
      */
     void update(Member member);
 
@@ -249,11 +269,21 @@ public interface Membership extends AutoCloseable {
     void release();
 
     /**
+     * Releases the lease because the work of this epoch has failed, as {@link #whilePrimaryThenHandOver} does after an
+     * exception: the history of the pool shows the error, and the instance is unelectable for 1 to 15 s. Does nothing if
+     * that epoch has ended. The default, for other implementations than the client's, only releases the lease.
+     */
+    default void releaseAfterFailure(Epoch epoch, Throwable failure) {
+        release();
+    }
+
+    /**
      * Leaves the pool. If this instance is primary, stops the application and releases the lease, so that another
      * instance takes over at once.
      *
      * <p>Waits for that up to the client's close timeout, except when called from a callback or task of this
-     * membership. If the application doesn't stop in time, the lease isn't released but expires. Safe to repeat.
+     * membership. It also waits on an interrupted thread, and keeps the thread's interrupt status. If the application
+     * doesn't stop in time, the lease isn't released but expires. Safe to repeat.
      */
     @Override
     void close();

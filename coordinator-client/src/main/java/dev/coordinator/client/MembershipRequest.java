@@ -14,6 +14,7 @@ sealed interface MembershipRequest {
      * @param handle stands for the reported state, if the connection supports handles; 0 if there is none
      * @param nonce 0 if there is none
      * @param supersedes earlier runs of the instance that are dead
+     * @param endsWith the process with which the work of this run ends, if that is declared
      */
     record CheckInMessage(
             long seq,
@@ -22,8 +23,15 @@ sealed interface MembershipRequest {
             long handle,
             long nonce,
             List<Long> supersedes,
-            Optional<CheckpointQueue.PendingWrite> write)
-            implements MembershipRequest {}
+            Optional<CheckpointQueue.PendingWrite> write,
+            Optional<LinuxProcess> endsWith)
+            implements MembershipRequest {
+
+        CheckInMessage endingWith(LinuxProcess process) {
+            return new CheckInMessage(
+                    seq, reportedState, leaseReport, handle, nonce, supersedes, write, Optional.of(process));
+        }
+    }
 
     record LeaveMessage(long seq) implements MembershipRequest {}
 

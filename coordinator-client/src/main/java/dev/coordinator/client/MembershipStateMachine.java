@@ -617,7 +617,8 @@ final class MembershipStateMachine {
                                 validHandle,
                                 proof.nonce(),
                                 proof.supersedes(),
-                                writes.attachTo(attempt.seq()))));
+                                writes.attachTo(attempt.seq()),
+                                Optional.empty())));
     }
 
     private Duration attemptTimeout(LeaseTime now) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runner of one {@link PrimaryTask}: runs it on its own thread once per epoch, and once more if a stop interrupted it
@@ -97,6 +98,24 @@ final class PrimaryTaskRunner implements Registration {
         if (ended) {
             onEnd.accept(this);
         }
+    }
+
+    /**
+     * Counts the task as ended if it has called {@link System#exit}. That call never returns, and waits for the shutdown
+     * hook that closes the client.
+     */
+    void endIfExiting() {
+        CompletableFuture<Void> done;
+        synchronized (this) {
+            boolean isExiting = running.stream()
+                    .flatMap(thread -> Stream.of(thread.getStackTrace()))
+                    .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+            if (!isExiting) {
+                return;
+            }
+            done = idle;
+        }
+        done.complete(null);
     }
 
     synchronized boolean isRunningOnCurrentThread() {

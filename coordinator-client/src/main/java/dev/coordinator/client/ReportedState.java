@@ -11,7 +11,9 @@ import java.util.regex.Pattern;
  */
 record ReportedState(Member member, Optional<String> unelectableReason, String audience) {
 
-    static final int MAX_REASON = 256;
+    private static final int MAX_REASON = 256;
+    private static final Pattern SPACES = Pattern.compile("\\s+");
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
     private static final Pattern AUDIENCE = Pattern.compile("[A-Za-z0-9._~:/?#@!$&'()*+,;=%\\[\\]-]{1,256}");
 
     /** Creates a state without signed tokens. */
@@ -20,17 +22,24 @@ record ReportedState(Member member, Optional<String> unelectableReason, String a
     }
 
     ReportedState {
-        unelectableReason.ifPresent(reason -> {
-            if (reason.length() > MAX_REASON) {
-                throw new IllegalArgumentException(
-                        "the reason must have at most 256 characters, has " + reason.length());
-            }
-        });
+        unelectableReason = unelectableReason.map(ReportedState::acceptableReason);
         if (!audience.isEmpty() && !AUDIENCE.matcher(audience).matches()) {
             throw new IllegalArgumentException(
                     "the name of the resource must have 1 to 256 characters that are allowed in a URI, was '" + audience
                             + "'");
         }
+    }
+
+    /** Returns a reason as one short line, which every node accepts. It often is the text of an error. */
+    static String acceptableReason(String text) {
+        String line = UNPRINTABLE
+                .matcher(SPACES.matcher(text).replaceAll(" ").strip())
+                .replaceAll("?");
+        if (line.length() > MAX_REASON) {
+            boolean splitsCharacter = Character.isHighSurrogate(line.charAt(MAX_REASON - 1));
+            return line.substring(0, splitsCharacter ? MAX_REASON - 1 : MAX_REASON);
+        }
+        return line.isEmpty() ? "no reason given" : line;
     }
 
     boolean isUnelectable() {

@@ -29,6 +29,7 @@ final class RequestProtoMapper {
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
                 && checkIn.write().isEmpty()
+                && checkIn.endsWith().isEmpty()
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
         return isRenewal
                 ? request.setRenewal(renewal(checkIn)).build()
@@ -54,6 +55,10 @@ final class RequestProtoMapper {
                 .setFencingAudience(reportedState.audience())
                 .setRelease(checkIn.leaseReport() instanceof LeaseReport.Released);
         holdingEpoch(checkIn.leaseReport()).ifPresent(request::setHoldingEpoch);
+        checkIn.endsWith()
+                .ifPresent(process -> request.getEndsWithProcessBuilder()
+                        .setPid((int) process.pid())
+                        .setStartTicks(process.startTicks()));
         checkIn.write()
                 .ifPresent(write -> request.setCheckpointWrite(CheckpointWrite.newBuilder()
                         .setEpoch(write.epoch().number())

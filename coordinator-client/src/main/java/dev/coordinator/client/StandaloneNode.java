@@ -60,6 +60,9 @@ final class StandaloneNode implements Network {
     private CheckInResponse.Builder checkIn(CheckInRequest request) {
         CheckInResponse.Builder response =
                 CheckInResponse.newBuilder().setSeq(request.getSeq()).setNextCheckInMs(INTERVAL.toMillis());
+        if (request.hasEndsWithProcess()) {
+            response.getProcessWatchBuilder().setWatching(true); // This node ends with the process too.
+        }
         boolean holds = request.getHoldingEpoch() != 0 && !request.getRelease();
         if (!holds && !request.getElectable()) {
             return response.setRole(Role.ROLE_UNELECTABLE).setReason(RoleReason.ROLE_REASON_REPORTED_UNELECTABLE);

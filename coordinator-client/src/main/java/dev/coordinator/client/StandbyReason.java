@@ -10,7 +10,8 @@ public enum StandbyReason {
     /** The application called {@link Membership#release()}. The lease is held until the application has stopped. */
     RELEASED,
     /**
-     * The application called {@link Membership#unelectable}. The lease is held until the application has stopped, and
+     * The application called {@link Membership#unelectable}, or has missed its {@linkplain
+     * Membership#progressDeadline progress deadline}. The lease is held until the application has stopped, and
      * kept if the application calls {@link Membership#electable} before that.
      */
     UNELECTABLE,

@@ -31,8 +31,6 @@ record WorkEnd(Epoch epoch, Duration lasted, boolean asked, Optional<String> fai
         String line = String.format(
                         Locale.ROOT, "the work of epoch %s has %s after %.1f s", epoch, how, lasted.toMillis() / 1000.0)
                 + failure.map(text -> ": " + text).orElse("");
-        return line.substring(0, Math.min(line.length(), ReportedState.MAX_REASON))
-                .replaceAll("\\s+", " ")
-                .replaceAll("\\p{C}", "?");
+        return ReportedState.acceptableReason(line);
     }
 }

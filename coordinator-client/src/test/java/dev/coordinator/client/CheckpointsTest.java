@@ -90,6 +90,7 @@ final class CheckpointsTest {
         return RequestProtoMapper.request(
                 1,
                 new InstanceRun("billing", "a", 5),
-                new CheckInMessage(2, state, new LeaseReport.Holding(new Epoch(7)), 9, 0, List.of(), write));
+                new CheckInMessage(
+                        2, state, new LeaseReport.Holding(new Epoch(7)), 9, 0, List.of(), write, Optional.empty()));
     }
 }

@@ -44,7 +44,7 @@ final class DefaultMembershipTest {
         time.withoutUptime(); // Each reading of the clock fails.
         DefaultMembership membership = new DefaultMembership(
                 new InstanceRun("billing", "billing-1", 5),
-                List.of(),
+                RecordedRun.unrecorded(new Incarnation(5, List.of())),
                 new ReportedState(Member.of("billing", "billing-1"), Optional.empty()),
                 new PrimaryListener() {
                     @Override
@@ -55,6 +55,7 @@ final class DefaultMembershipTest {
                 },
                 new DefaultMembership.ClientContext(
                         clock,
+                        ClientHost.real(),
                         SAME_THREAD,
                         new ConnectionManager(
                                 Endpoint.parseAll("n1"),

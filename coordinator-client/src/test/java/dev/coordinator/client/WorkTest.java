@@ -92,6 +92,38 @@ final class WorkTest {
     }
 
     @Test
+    void closeOnAnInterruptedThreadWaitsForTheTask() throws InterruptedException {
+        BlockingQueue<Optional<StandbyReason>> reasons = new LinkedBlockingQueue<>();
+        billing.whilePrimary(epoch -> {
+            reasons.add(billing.stopReason(epoch));
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                reasons.add(billing.stopReason(epoch));
+            }
+        });
+        assertThat(FakeNode.taken(reasons)).isEmpty();
+
+        Thread.currentThread().interrupt();
+        billing.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(billing.status().role()).isEqualTo(MemberRole.CLOSED);
+        assertThat(reasons).containsExactly(Optional.of(StandbyReason.CLOSED));
+    }
+
+    @Test
+    void anyTextMakesAnInstanceUnelectable() {
+        await().until(billing::isPrimary);
+        billing.unelectable(null);
+        await().until(() -> !billing.isPrimary());
+
+        assertThat(ReportedState.acceptableReason(" a\n\tb\0")).isEqualTo("a b?");
+        assertThat(ReportedState.acceptableReason("x".repeat(255) + Character.toString(0x1F600)))
+                .isEqualTo("x".repeat(255));
+    }
+
+    @Test
     void progressDeadlineMustBePositive() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> billing.progressDeadline(Duration.ZERO))

@@ -50,6 +50,10 @@ final class SimulatedNode {
     private final Map<PoolInstance, InstanceConnection> sessions = new LinkedHashMap<>();
     private final Map<PoolName, SimulatedProcess> primaries = new HashMap<>();
     private final List<Change> changes = new ArrayList<>();
+    /** What an agent would report at the end of each process that it watches. */
+    private final Map<SimulatedProcess, Map<Long, LeaveRequest>> exitReports = new HashMap<>();
+
+    private final List<LeaveRequest> undeliveredReports = new ArrayList<>();
     /** Deadline for which an event was added. */
     private ClusterTime timer = ClusterTime.NEVER;
 
@@ -94,7 +98,36 @@ final class SimulatedNode {
             stoppedForMillis += millis() - stoppedAtMillis;
             stopped = false;
             startTimer();
+            deliverReports();
         }
+    }
+
+    /** Plays the agent: ends the runs that have declared that they end with this process. */
+    void processEnded(SimulatedProcess process) {
+        undeliveredReports.addAll(exitReports.getOrDefault(process, Map.of()).values());
+        exitReports.remove(process);
+        deliverReports();
+    }
+
+    private void deliverReports() {
+        if (!stopped) {
+            undeliveredReports.forEach(this::leave);
+            undeliveredReports.clear();
+        }
+    }
+
+    private CheckInResponse watch(SimulatedProcess process, CheckInRequest request, CheckInResponse response) {
+        LeaveRequest report = LeaveRequest.newBuilder()
+                .setPool(request.getPool())
+                .setInstanceId(request.getInstanceId())
+                .setIncarnation(request.getIncarnation())
+                .setSeq(Integer.MAX_VALUE)
+                .setProcessDied(true)
+                .build();
+        exitReports.computeIfAbsent(process, any -> new LinkedHashMap<>()).put(request.getIncarnation(), report);
+        CheckInResponse.Builder watched = response.toBuilder();
+        watched.getProcessWatchBuilder().setWatching(true);
+        return watched.build();
     }
 
     boolean isStopped() {
@@ -190,7 +223,9 @@ final class SimulatedNode {
                 primaries.put(checkedIn.pool(), session.process());
             }
             sendNudges();
-            return CheckInMapper.response(checkedIn, checkedIn.next().delayMillis(random::nextDouble));
+            CheckInResponse response =
+                    CheckInMapper.response(checkedIn, checkedIn.next().delayMillis(random::nextDouble));
+            return request.hasEndsWithProcess() ? watch(process, request, response) : response;
         }
         return CheckInMapper.error((CommandResult.Rejected) result);
     }

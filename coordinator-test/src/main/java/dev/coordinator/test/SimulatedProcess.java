@@ -40,13 +40,19 @@ final class SimulatedProcess implements EventLoop, Network {
     private volatile boolean closed;
     private boolean shutdown;
 
-    SimulatedProcess(String name, VirtualTime time, SimulatedNode node, long seed, Time realTime) {
+    SimulatedProcess(String name, VirtualTime time, SimulatedNode node, SimulatedDisk disk, long seed, Time realTime) {
         this.realTime = realTime;
         this.name = name;
         this.time = time;
         this.node = node;
         this.client = SimulatedClient.connect(new SimulationContext(
-                new ProcessTime(), this, job -> add(Duration.ZERO, new Job(job)), this::newTaskThread, this, seed));
+                new ProcessTime(),
+                this,
+                job -> add(Duration.ZERO, new Job(job)),
+                this::newTaskThread,
+                this,
+                (directory, pool, instanceId) -> disk.lock(this, directory, pool, instanceId),
+                seed));
     }
 
     /** Job of this process, which can be cancelled. */

@@ -79,6 +79,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     private final VirtualTime time = new VirtualTime(this::awaitTasks, realTime);
     private final Random random;
     private final SimulatedNode node;
+    private final SimulatedDisk disk = new SimulatedDisk();
     private final Map<String, SimulatedProcess> processes = new LinkedHashMap<>();
     private final List<SimulatedProcess> started = new ArrayList<>();
     private final List<String> timeline = new ArrayList<>();
@@ -106,7 +107,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         checkOpen();
         SimulatedProcess process = processes.get(name);
         if (process == null || process.isClosed()) {
-            process = new SimulatedProcess(name, time, node, random.nextLong(), realTime);
+            process = new SimulatedProcess(name, time, node, disk, random.nextLong(), realTime);
             processes.put(name, process);
             started.add(process);
         }
@@ -233,12 +234,16 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
 
     /**
      * Ends a process without a chance to stop or to release anything. No listener is called, and tasks are interrupted.
-     * {@link #client} starts the process again.
+     * {@link #client} starts the process again. Members that end with their process lose their lease at once, as with an
+     * agent. State directories are simulated in memory.
      */
     public void crash(String client) {
-        find(client).crash();
+        SimulatedProcess process = find(client);
+        process.crash();
         processes.remove(client);
         record(client + " crashes");
+        disk.processEnded(process);
+        node.processEnded(process);
     }
 
     /** Stops all nodes of the cluster. Leases that clients hold continue, but can't be renewed. */

@@ -23,7 +23,12 @@ public final class ClientTime {
 
     /** Like {@link Coordinator#standalone}, with this time. */
     public static Coordinator standalone(Time time) {
-        return set(methods().standalone().get(), time).connect();
+        return standaloneBuilder(time).connect();
+    }
+
+    /** Returns the builder of such a client, for other timeouts. */
+    public static CoordinatorBuilder standaloneBuilder(Time time) {
+        return set(methods().standalone().get(), time);
     }
 
     /** Called by the builder when its class is loaded. */

@@ -39,6 +39,7 @@ public final class SimulatedClient {
      *     not rely on a lease any more
      * @param callbacks calls the application's listeners
      * @param taskThreads creates the threads that run tasks of the primary
+     * @param stateStore replaces the state directories
      * @param seed of the random numbers that spread the requests of many clients
      */
     public record SimulationContext(
@@ -47,6 +48,7 @@ public final class SimulatedClient {
             Executor callbacks,
             ThreadFactory taskThreads,
             Network network,
+            StateStore stateStore,
             long seed) {}
 
     /** Network between a client and simulated nodes. Carries the encoded messages of the gRPC API. */

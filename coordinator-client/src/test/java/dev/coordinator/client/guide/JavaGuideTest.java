@@ -53,7 +53,7 @@ final class JavaGuideTest {
         // region task
         Coordinator coordinator = Coordinator.connect(nodes); // "n1:7400", "n2:7400", "n3:7400"
         Membership billing = coordinator.join(Member.of("billing", "billing-1"));
-        billing.whilePrimary(epoch -> scheduler.run(epoch));
+        billing.whilePrimaryThenHandOver(epoch -> scheduler.run(epoch));
         // endregion
         try (coordinator) {
             await().until(() -> done.contains("run 7"));

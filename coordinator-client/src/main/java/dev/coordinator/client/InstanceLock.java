@@ -1,0 +1,127 @@
+package dev.coordinator.client;
+
+import dev.coordinator.client.internal.StateProof;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Lock of one instance in a state directory. The kernel releases it when the process has ended.
+ *
+ * <p>Java has only POSIX locks, and a process loses such a lock when it closes <i>any</i> descriptor of the file. Each
+ * way in which that could happen has a defence:
+ *
+ * <ul>
+ * <li>Another membership in this JVM, perhaps of another class loader, would open the file and close it again. So it
+ * must first lock a guard file, for which the JVM's own table of locks rejects it.
+ * <li>The garbage collector closes files that are unreachable. So {@link #HELD} keeps them.
+ * <li>An interrupt closes a channel that is in use. So the file is read and written without its channel.
+ * <li>The application may read the file, for example in a backup. So the file names its holder until {@link #unlock}, and
+ * the lock isn't given to another process while that holder is seen to be alive.
+ * </ul>
+ */
+final class InstanceLock {
+
+    private static final Set<InstanceLock> HELD = ConcurrentHashMap.newKeySet();
+    private static final int MAX_HOLDER_BYTES = 256;
+
+    private final RandomAccessFile guard;
+    private final RandomAccessFile file;
+    private final String fileId;
+
+    private InstanceLock(RandomAccessFile guard, RandomAccessFile file, String fileId) {
+        this.guard = guard;
+        this.file = file;
+        this.fileId = fileId;
+    }
+
+    /** Takes the lock; empty if a live run holds it. */
+    static Optional<InstanceLock> tryLock(Path guardPath, Path path) throws IOException {
+        RandomAccessFile guard = new RandomAccessFile(guardPath.toFile(), "rw");
+        Optional<InstanceLock> lock = Optional.empty();
+        try {
+            lock = tryLock(guard) ? tryLockBehind(guard, path) : Optional.empty();
+            lock.ifPresent(HELD::add);
+            return lock;
+        } finally {
+            if (lock.isEmpty()) {
+                guard.close();
+            }
+        }
+    }
+
+    private static Optional<InstanceLock> tryLockBehind(RandomAccessFile guard, Path path) throws IOException {
+        try {
+            Files.createFile(path);
+        } catch (FileAlreadyExistsException e) {
+            // An earlier run has created it.
+        }
+        String fileId = StateProof.fileId(path);
+        RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+        Optional<InstanceLock> lock = Optional.empty();
+        try {
+            if (tryLock(file) && !namesLiveHolder(file, fileId)) {
+                // Java can't ask an open file for its inode, so the path is compared before and after.
+                if (!StateProof.fileId(path).equals(fileId)) {
+                    throw new IOException(path + " was replaced while it was being locked");
+                }
+                file.setLength(0);
+                file.writeBytes(LinuxProcess.current()
+                        .map(process -> holderLine(process, fileId))
+                        .orElse(""));
+                lock = Optional.of(new InstanceLock(guard, file, fileId));
+            }
+            return lock;
+        } finally {
+            if (lock.isEmpty()) {
+                file.close();
+            }
+        }
+    }
+
+    private static boolean tryLock(RandomAccessFile file) throws IOException {
+        try {
+            return file.getChannel().tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+
+    private static boolean namesLiveHolder(RandomAccessFile file, String fileId) throws IOException {
+        byte[] content = new byte[(int) Math.min(file.length(), MAX_HOLDER_BYTES)];
+        file.readFully(content);
+        String line = new String(content, StandardCharsets.ISO_8859_1);
+        String pid = line.split(" ", -1)[0];
+        return pid.matches("[0-9]{1,9}")
+                && LinuxProcess.withId(Long.parseLong(pid))
+                        .filter(process -> holderLine(process, fileId).equals(line))
+                        .isPresent();
+    }
+
+    /** Contains the id of the file and of the boot, so that it says nothing in a copy or after a reboot. */
+    private static String holderLine(LinuxProcess process, String fileId) {
+        return process.pid() + " " + process.startTicks() + " " + fileId + " "
+                + StateProof.bootId().orElse("") + "\n";
+    }
+
+    /** Returns the device and the inode of the locked file. */
+    String fileId() {
+        return fileId;
+    }
+
+    void unlock() throws IOException {
+        try (guard;
+                file) {
+            file.setLength(0);
+        } finally {
+            HELD.remove(this);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.coordinator.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.coordinator.client.internal.StateProof;
+import dev.coordinator.client.internal.StateStore;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * Files of one instance in a state directory: an {@link InstanceLock}, and the record of its runs.
+ *
+ * <p>The record names the lock under which it was written, and counts only for the holder of that same lock; see {@link
+ * StateProof}. The names of the files contain {@code @java}, because clients in other languages use a kind of lock that
+ * doesn't exclude Java's.
+ */
+final class StateFiles implements StateStore.LockedRuns {
+
+    /** File systems whose locks and inodes belong to this kernel alone. */
+    private static final Set<String> LOCAL_FILE_SYSTEMS =
+            Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "tmpfs", "ramfs", "overlay");
+
+    private static final Pattern RECORD =
+            Pattern.compile("(?<body>(?<heading>(?:.*\n){4})runs(?<runs>(?: [0-9]{1,20}){0,17})\n)sum (?<sum>.*)\n");
+    private static final int MAX_RECORD_BYTES = 4096;
+    private static final String WAITS = "after a crash, the next run has to wait for the old lease";
+
+    private final InstanceLock lock;
+    private final Path recordFile;
+    /** The lines of the record that must match: format, pool, instance and lock. */
+    private final String heading;
+
+    private final Consumer<String> warnings;
+    private final List<Long> deadRuns;
+    private boolean isLocked = true;
+
+    private StateFiles(InstanceLock lock, Path recordFile, String heading, Consumer<String> warnings) {
+        this.lock = lock;
+        this.recordFile = recordFile;
+        this.heading = heading;
+        this.warnings = warnings;
+        this.deadRuns = read();
+    }
+
+    /** Returns the store of real directories. */
+    static StateStore store(Consumer<String> warnings) {
+        return store(LOCAL_FILE_SYSTEMS, StateProof.bootId(), warnings);
+    }
+
+    static StateStore store(Set<String> localFileSystems, Optional<String> bootId, Consumer<String> warnings) {
+        return (root, pool, instanceId) -> {
+            Consumer<String> named = warning -> warnings.accept(pool + "/" + instanceId + " " + warning);
+            if (bootId.isEmpty()) {
+                named.accept("the state directory is not used, because this system has no boot id of Linux: " + WAITS);
+                return NONE;
+            }
+            try {
+                Path directory = Files.createDirectories(
+                        root.toAbsolutePath().resolve(fileName(pool) + ".d"),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                String fileSystem = fileSystemOf(directory);
+                if (!localFileSystems.contains(fileSystem)) {
+                    named.accept("the state directory " + root + " is not used, because its file system (" + fileSystem
+                            + ") is not known to be local: " + WAITS);
+                    return NONE;
+                }
+                return lock(directory, pool, instanceId, bootId.get(), named);
+            } catch (IOException e) {
+                throw new UncheckedIOException("can't use the state directory " + root + ": " + e, e);
+            }
+        };
+    }
+
+    private static StateFiles lock(
+            Path directory, String pool, String instanceId, String bootId, Consumer<String> warnings)
+            throws IOException {
+        String name = fileName(instanceId) + "@java";
+        Path lockFile = directory.resolve(name + ".lock");
+        InstanceLock lock = InstanceLock.tryLock(directory.resolve(name + ".guard"), lockFile)
+                .orElseThrow(() -> new IllegalStateException("another run of " + instanceId + " of " + pool
+                        + " is alive on this host: it has locked " + lockFile
+                        + ". Stop it first, or give each process its own instance id"));
+        String heading = "coordinator java client, state 1\npool " + pool + "\ninstance " + instanceId + "\nlock "
+                + bootId + " " + lock.fileId() + "\n";
+        return new StateFiles(lock, directory.resolve(name + ".state"), heading, warnings);
+    }
+
+    private static String fileSystemOf(Path directory) {
+        try {
+            return Files.getFileStore(directory).type();
+        } catch (IOException e) {
+            return "unknown";
+        }
+    }
+
+    /** File names can't contain a slash, and the names of pools and instances no plus. */
+    private static String fileName(String name) {
+        return name.replace('/', '+');
+    }
+
+    @Override
+    public List<Long> deadRuns() {
+        return deadRuns;
+    }
+
+    private List<Long> read() {
+        if (Files.notExists(recordFile)) {
+            return List.of();
+        }
+        try (InputStream content = new FileInputStream(recordFile.toFile())) {
+            Matcher record = RECORD.matcher(new String(content.readNBytes(MAX_RECORD_BYTES), ISO_8859_1));
+            if (!record.matches() || !record.group("sum").equals(checksum(record.group("body")))) {
+                return ignore("is damaged");
+            }
+            if (!record.group("heading").equals(heading)) {
+                return ignore("was written before the last boot, on another host, or in another directory");
+            }
+            return Stream.of(record.group("runs").split(" ", -1))
+                    .skip(1)
+                    .map(Long::parseUnsignedLong)
+                    .toList();
+        } catch (IOException | NumberFormatException e) {
+            return ignore("can't be read (" + e + ")");
+        }
+    }
+
+    private List<Long> ignore(String why) {
+        warnings.accept(
+                recordFile + " " + why + ", so it is ignored: if an earlier run has a lease, that has to run out");
+        return List.of();
+    }
+
+    @Override
+    public synchronized void record(List<Long> runs) {
+        if (!isLocked) {
+            return;
+        }
+        String body = heading + "runs"
+                + runs.stream().map(run -> " " + Long.toUnsignedString(run)).collect(Collectors.joining()) + "\n";
+        Path next = recordFile.resolveSibling(recordFile.getFileName() + ".new");
+        try {
+            try (FileOutputStream content = new FileOutputStream(next.toFile())) {
+                content.write((body + "sum " + checksum(body) + "\n").getBytes(ISO_8859_1));
+                content.getFD().sync();
+            }
+            Files.move(next, recordFile, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException("can't write " + recordFile + ": " + e, e);
+        }
+    }
+
+    private static String checksum(String body) {
+        CRC32 sum = new CRC32();
+        sum.update(body.getBytes(ISO_8859_1));
+        return Long.toHexString(sum.getValue());
+    }
+
+    @Override
+    public synchronized void unlock() {
+        if (isLocked) {
+            isLocked = false;
+            try {
+                lock.unlock();
+            } catch (IOException e) {
+                warnings.accept("can't unlock " + recordFile.getParent() + " until this process ends: " + e);
+            }
+        }
+    }
+}

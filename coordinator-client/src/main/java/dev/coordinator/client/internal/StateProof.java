@@ -1,0 +1,51 @@
+package dev.coordinator.client.internal;
+
+import dev.coordinator.client.Incarnation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Facts by which a state directory proves that earlier runs are dead, for the client and for {@code coordctl run}.
+ *
+ * <p>A free lock proves that only if it is the very lock that those runs held. A live run has its lock file open, so
+ * until the next boot no other file has the same device and inode: not a copy, and not a file that has replaced it.
+ */
+public final class StateProof {
+
+    private StateProof() {}
+
+    /** Returns the random id that Linux draws at each boot; empty if this system shows none. */
+    public static Optional<String> bootId() {
+        try {
+            return Optional.of(Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
+                            .strip())
+                    .filter(id -> !id.isEmpty());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the device and the inode of a file, such as {@code 2049:131077}. Doesn't open the file. */
+    public static String fileId(Path file) throws IOException {
+        Map<String, Object> attributes = Files.readAttributes(file, "unix:dev,ino");
+        return attributes.get("dev") + ":" + attributes.get("ino");
+    }
+
+    /**
+     * Returns as many of these dead runs as one check-in may name: the first, which is the last one that the cluster is
+     * known to have registered, and the latest.
+     */
+    public static List<Long> toSupersede(List<Long> dead) {
+        if (dead.size() <= Incarnation.MAX_SUPERSEDED) {
+            return dead;
+        }
+        List<Long> fewer = new ArrayList<>(dead.subList(0, 1));
+        fewer.addAll(dead.subList(dead.size() - Incarnation.MAX_SUPERSEDED + 1, dead.size()));
+        return fewer;
+    }
+}
