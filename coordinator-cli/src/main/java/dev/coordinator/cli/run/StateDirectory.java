@@ -2,6 +2,7 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -76,7 +77,13 @@ final class StateDirectory implements AutoCloseable {
                     Files.createFile(program);
                 }
                 ProcessGroupRecord.reserve(program);
-                RunHistory empty = new RunHistory(pool, instance, host, List.of());
+                RunHistory empty = new RunHistory(
+                        pool,
+                        instance,
+                        host,
+                        List.of(),
+                        StateProof.bootId().orElse("unknown") + " "
+                                + StateProof.fileId(directory.resolve(fileName(instance) + ".lock")));
                 RunHistory history = read(state, empty, reporter);
                 return new StateDirectory(state, program, channel, history, reporter);
             } catch (IOException | RuntimeException e) {
@@ -187,12 +194,7 @@ final class StateDirectory implements AutoCloseable {
      */
     Incarnation recordNewRun() {
         Incarnation run = Incarnation.random();
-        List<Long> dead = earlierRunsEnded ? history.runs() : List.of();
-        if (dead.size() > Incarnation.MAX_SUPERSEDED) {
-            List<Long> fewer = new ArrayList<>(dead.subList(0, 1));
-            fewer.addAll(dead.subList(dead.size() - Incarnation.MAX_SUPERSEDED + 1, dead.size()));
-            dead = fewer;
-        }
+        List<Long> dead = earlierRunsEnded ? StateProof.toSupersede(history.runs()) : List.of();
         List<Long> all = new ArrayList<>(dead);
         all.add(run.number());
         saveRuns(all);
@@ -273,7 +275,12 @@ final class StateDirectory implements AutoCloseable {
         }
         if (parseResult instanceof RunHistory.ParseResult.Parsed valid) {
             if (valid.history().host().equals(empty.host())) {
-                return valid.history();
+                if (valid.history().hasOtherLockInSameBoot(empty)) {
+                    reporter.accept(state + " was copied, or its lock file was replaced, so it is ignored. The lease of"
+                            + " an earlier run has to expire first.");
+                    return empty;
+                }
+                return empty.withRuns(valid.history().runs());
             }
             reporter.accept(
                     state + " was written on another host (" + valid.history().host()
@@ -309,8 +316,9 @@ final class StateDirectory implements AutoCloseable {
      *
      * @param host on which this was written; on another host it says nothing
      * @param runs their incarnations
+     * @param lock boot id, and device and inode of the lock file under which this was written; empty in files of 1.0.0
      */
-    record RunHistory(String pool, String instance, String host, List<Long> runs) {
+    record RunHistory(String pool, String instance, String host, List<Long> runs, String lock) {
 
         private static final String HEADER = "coordctl run, state 1";
 
@@ -331,13 +339,20 @@ final class StateDirectory implements AutoCloseable {
         }
 
         RunHistory withRuns(List<Long> newRuns) {
-            return new RunHistory(pool, instance, host, newRuns);
+            return new RunHistory(pool, instance, host, newRuns, lock);
+        }
+
+        /** Whether the writer of this history may still live, although the lock of the current one was free. */
+        boolean hasOtherLockInSameBoot(RunHistory current) {
+            String boot = current.lock.substring(0, current.lock.indexOf(' ') + 1);
+            return lock.startsWith(boot) && !lock.equals(current.lock);
         }
 
         /** Formats the history with a checksum, by which {@link #read} detects any change. */
         String text() {
             String body = HEADER + "\npool " + pool + "\ninstance " + instance + "\nhost " + host + "\nruns"
-                    + runs.stream().map(run -> " " + Long.toUnsignedString(run)).collect(Collectors.joining()) + "\n";
+                    + runs.stream().map(run -> " " + Long.toUnsignedString(run)).collect(Collectors.joining())
+                    + "\nlock " + lock + "\n";
             return body + "sum " + checksum(body) + "\n";
         }
 
@@ -357,7 +372,8 @@ final class StateDirectory implements AutoCloseable {
                     after("pool ", lines.get(1)),
                     after("instance ", lines.get(2)),
                     after("host ", lines.get(3)),
-                    numbers(after("runs", lines.get(4))));
+                    numbers(after("runs", lines.get(4))),
+                    lines.get(5).startsWith("lock ") ? after("lock ", lines.get(5)) : "");
             boolean ours = history.pool.equals(pool) && history.instance.equals(instance);
             return ours
                     ? new ParseResult.Parsed(history)

@@ -93,6 +93,21 @@ class StateDirectoryTest {
     }
 
     @Test
+    void aCopyOnTheSameHostDoesNotSupersedeALiveRun() throws IOException {
+        try (StateDirectory live = open("orders", "app-1", "here")) {
+            live.recordNewRun();
+            Path copy = root.resolve("copy");
+            Files.copy(
+                    state(), Files.createDirectories(copy.resolve("orders.d")).resolve("app-1.state"));
+
+            try (StateDirectory second = StateDirectory.open(copy, "orders", "app-1", "here", messages::add)) {
+                assertThat(second.recordNewRun().supersedes()).isEmpty();
+            }
+        }
+        assertThat(messages).singleElement().asString().contains("was copied");
+    }
+
+    @Test
     void aTruncatedStateFileIsIgnored() throws IOException {
         recordRegisteredRun();
         String whole = Files.readString(state());
