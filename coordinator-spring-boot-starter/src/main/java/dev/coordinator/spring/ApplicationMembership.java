@@ -222,7 +222,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
         String consequence = isLocal() ? "but stays primary, because coordinator.enabled=false" : "releasing the lease";
         LOG.error("epoch=" + epoch + " the application can't start as primary, " + consequence, failure);
-        joined().ifPresent(Membership::release);
+        joined().ifPresent(membership -> membership.releaseAfterFailure(epoch, failure));
     }
 
     /** Returns when everything has stopped. Then the client releases the lease. */

@@ -91,7 +91,17 @@ final class ClientSettings {
         Member withPriority = check("coordinator.priority", () -> withAddress.priority(properties.priority()));
         Member withSpread = check("coordinator.priority", () -> withPriority.spread(properties.spread()));
         Member withLease = check("coordinator.lease-ttl", () -> withSpread.leaseTtl(properties.leaseTtl()));
-        return check("coordinator.labels", () -> withLease.labels(properties.labels()));
+        Member withLabels = check("coordinator.labels", () -> withLease.labels(properties.labels()))
+                .endsWithProcess(properties.endsWithProcess());
+        if (properties.stateDir().isEmpty()) {
+            return withLabels;
+        }
+        if (properties.instanceId().isEmpty() && port.isEmpty()) {
+            throw new SettingException(
+                    "coordinator.state-dir would have no effect, because the instance id contains the process id.",
+                    "Set coordinator.instance-id to an id that stays the same after a restart.");
+        }
+        return check("coordinator.state-dir", () -> withLabels.stateDirectory(Path.of(properties.stateDir())));
     }
 
     private static Optional<String> text(String setting) {

@@ -3,6 +3,7 @@ package dev.coordinator.spring;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Membership;
 import dev.coordinator.time.Time;
+import java.util.Objects;
 import java.util.Optional;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
@@ -61,7 +62,8 @@ public class CoordinatorAutoConfiguration {
                     .orElseThrow(() -> new IllegalStateException("the application joins its pool when it has started;"
                             + " use the membership after that, such as in an ApplicationRunner"));
             switch (call.getMethod().getName()) {
-                case "unelectable" -> application.electability().declare(Optional.of((String) call.getArguments()[0]));
+                case "unelectable" ->
+                    application.electability().declare(Optional.of(Objects.toString(call.getArguments()[0], "")));
                 case "electable" -> application.electability().declare(Optional.empty());
                 default -> {
                     return AopUtils.invokeJoinpointUsingReflection(joined, call.getMethod(), call.getArguments());

@@ -25,6 +25,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param leaseTtl Lease that the application wants for its pools, 1 s to 3 h. An operator's settings win.
  * @param spread Whether each pool prefers another instance, so that primaries spread. A higher priority still wins, and
  *     must be from -999 to 999.
+ * @param endsWithProcess Whether the agent ends the lease when this process has exited. Needs the agent's socket as the
+ *     endpoint. Not for applications whose child processes do the work.
+ * @param stateDir Local directory by which a restarted process ends the lease of its dead predecessor. Needs an instance
+ *     id that stays the same.
  */
 @ConfigurationProperties(prefix = "coordinator", ignoreUnknownFields = false)
 public record CoordinatorProperties(
@@ -40,10 +44,45 @@ public record CoordinatorProperties(
         @DefaultValue("") String tokenFile,
         @DefaultValue Tls tls,
         @DefaultValue("0s") Duration leaseTtl,
-        @DefaultValue("false") boolean spread) {
+        @DefaultValue("false") boolean spread,
+        @DefaultValue("false") boolean endsWithProcess,
+        @DefaultValue("") String stateDir) {
 
     @ConstructorBinding
     public CoordinatorProperties {}
+
+    /** Creates settings that don't end with the process, and have no state directory. */
+    public CoordinatorProperties(
+            boolean enabled,
+            List<String> endpoints,
+            String pool,
+            String instanceId,
+            String address,
+            int priority,
+            Map<String, String> labels,
+            Duration stopTimeout,
+            Duration attemptTimeout,
+            String tokenFile,
+            Tls tls,
+            Duration leaseTtl,
+            boolean spread) {
+        this(
+                enabled,
+                endpoints,
+                pool,
+                instanceId,
+                address,
+                priority,
+                labels,
+                stopTimeout,
+                attemptTimeout,
+                tokenFile,
+                tls,
+                leaseTtl,
+                spread,
+                false,
+                "");
+    }
 
     /** Creates settings that state no lease, and don't spread. */
     public CoordinatorProperties(

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Membership without a cluster, for local development: primary from {@link #grant} to {@link #close}. Its epoch is 1, so
@@ -233,7 +234,7 @@ final class LocalMembership implements Membership {
     public void release() {}
 
     @Override
-    public void unelectable(String reason) {}
+    public void unelectable(@Nullable String reason) {}
 
     @Override
     public void electable() {}

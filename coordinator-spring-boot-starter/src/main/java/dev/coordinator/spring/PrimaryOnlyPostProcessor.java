@@ -56,6 +56,8 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     /** Part of the annotations of all listeners for messages, such as {@code @KafkaListener}. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
+    private static final String INTEGRATION = "org.springframework.integration.annotation.";
+
     /** Kotlin adds a parameter of this type to each {@code suspend} function. */
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
 
@@ -292,7 +294,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("a standby would log an error at each run, because it has no value to return. Let the"
                     + " @Scheduled method return void");
         }
-        if (AnnotatedElementUtils.isAnnotated(method, MESSAGE_MAPPING)) {
+        if (AnnotatedElementUtils.isAnnotated(method, MESSAGE_MAPPING) || discardsIntegrationMessages(method)) {
             return Optional.of("a standby would discard the messages. Start the listener on the primary only, with a"
                     + " PrimaryLifecycle");
         }
@@ -301,6 +303,13 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                     + " Wait for the result in the method");
         }
         return WebRequests.problem(method);
+    }
+
+    /** Spring Integration's handlers have no common annotation. On a standby, one that returns a value throws instead. */
+    private static boolean discardsIntegrationMessages(Method method) {
+        return method.getReturnType() == void.class
+                && Stream.of("ServiceActivator", "Router", "Splitter", "Aggregator")
+                        .anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, INTEGRATION + name));
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */

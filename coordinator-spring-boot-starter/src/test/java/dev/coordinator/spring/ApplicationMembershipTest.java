@@ -109,7 +109,7 @@ final class ApplicationMembershipTest {
         await().until(stop::isDone);
         assertThat(done)
                 .containsOnlyOnce("stop first", "stop slow")
-                .doesNotContain("start third", "LeaseGrantedEvent", "release")
+                .doesNotContain("start third", "LeaseGrantedEvent", "release", "releaseAfterFailure")
                 .contains("LeaseLostEvent");
     }
 
@@ -205,7 +205,7 @@ final class ApplicationMembershipTest {
             throw new IllegalStateException("no database");
         });
         application.onPrimary(EPOCH);
-        assertThat(done).containsExactly("start broken", "release");
+        assertThat(done).containsExactly("start broken", "releaseAfterFailure");
 
         application.onStandby(StandbyReason.RELEASED);
         assertThat(done).endsWith("stop broken", "LeaseLostEvent");
