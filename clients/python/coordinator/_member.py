@@ -2,8 +2,10 @@ import asyncio
 import atexit
 import inspect
 import math
+import os
 import random
 import threading
+from contextlib import suppress
 from numbers import Real
 from typing import Any, Awaitable, Callable, Dict, Iterator, List, Mapping, Optional, Sequence, Union
 
@@ -17,6 +19,7 @@ from ._limits import check_name, check_resource, checked_attributes, checked_lea
 from ._log import LOG, Log
 from ._process import ProcessWatch, process_identity, this_process
 from ._standalone import StandaloneNode
+from ._state_directory import StateDirectory
 from ._state_machine import MembershipStateMachine
 from ._status import Primary, Status
 
@@ -124,7 +127,7 @@ class Member:
     another instance; a higher `priority`, from -999 to 999, still wins.
 
     With `ends_with_process`, the agent at `unix:PATH` ends the lease as soon as this process has exited. Child processes
-    must not continue the work then.
+    must not continue the work then. With `state_dir`, a local directory, a restarted process doesn't wait for its own lease.
     """
 
     def __init__(
@@ -145,7 +148,8 @@ class Member:
         standalone: bool = False,
         lease_ttl: Optional[float] = None,
         spread: bool = False,
-        ends_with_process: bool = False
+        ends_with_process: bool = False,
+        state_dir: "Union[str, os.PathLike[str], None]" = None
     ):
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
         self._nodes = endpoints(nodes, "https" if ca or certificate or key else "http")
@@ -157,6 +161,10 @@ class Member:
             raise ValueError("spread must be True or False, was %r" % (spread,))
         if not isinstance(ends_with_process, bool):
             raise ValueError("ends_with_process must be True or False, was %r" % (ends_with_process,))
+        if state_dir is not None and not os.fspath(state_dir):
+            raise ValueError("state_dir must be the path of a directory, was empty")
+        self._state_dir = None if state_dir is None or standalone else os.fspath(state_dir)
+        self._state: Optional[StateDirectory] = None
         self._spread, self._ends_with_process = spread, ends_with_process and not standalone
         self._attributes = self._checked_attributes(address, priority or 0, labels)
         if lease_ttl is not None:
@@ -190,9 +198,16 @@ class Member:
             # Identifies this run. Not chosen earlier, because processes that are forked would share it.
             incarnation = random.SystemRandom().randint(1, 2**63 - 1)
             self._log = Log("coordinator-log-" + self._name)
+            if self._state_dir:
+                try:
+                    self._state = StateDirectory(self._state_dir, self._pool, self._instance, incarnation, self._log)
+                except BaseException:
+                    self._log.close()
+                    raise
+            dead = self._state.earlier_runs if self._state else ()
             watch = ProcessWatch(self._name, process_identity(), self._log) if self._ends_with_process else None
             self._machine = MembershipStateMachine(
-                self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, (), watch,
+                self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, dead, watch,
                 **self._attributes
             )
             self._process = this_process()
@@ -380,6 +395,8 @@ class Member:
             self._changes.wait(seen, _CHECK)
         atexit.unregister(self._leave)
         if not self._works_elsewhere():
+            if self._state:
+                self._state.close()
             self._log.close()
 
     def _start_thread(self, kind: str, target: Callable[..., None], *args: Any) -> None:
@@ -549,6 +566,10 @@ class Member:
             else:
                 with self._lock:
                     self._machine.answered(self._clock(), request, *answer)
+                if self._state and self._state.earlier_runs and self._machine.registered:
+                    self._state.earlier_runs = []
+                    with suppress(RuntimeError):  # no thread can start; the record then only stays longer
+                        self._start_thread("state-", self._state.forget_earlier_runs)  # a slow disk must delay no renewal
             self._changes.notify()
 
 
