@@ -94,6 +94,8 @@ export interface MemberOptions extends Attributes {
   spread?: boolean;
   /** The agent at `unix:PATH` ends the lease as soon as this process has exited. No child process may work on then. */
   endsWithProcess?: boolean;
+  /** Local directory with which a restarted process doesn't wait for its own lease. A second live process is refused. */
+  stateDir?: string;
   /** For development: there is no cluster, and every instance is primary. */
   standalone?: boolean;
   /** Paths of PEM files, and of a file with an access token. They are read again for every request. */

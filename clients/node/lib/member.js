@@ -13,6 +13,7 @@ const { check, checkedAttributes, checkName, checkResource, shortened, spreadPri
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
 const { standaloneNode } = require('./standalone.js');
+const { StateDirectory } = require('./state-directory.js');
 const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
@@ -22,7 +23,7 @@ const CHECK = 1_000; // ms; no wait is longer, because timers stop while the mac
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop, which may be its caller
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
-  'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess',
+  'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir',
 ];
 
 /** @type {import('node:async_hooks').AsyncLocalStorage<Lease>} the lease of the work that the caller is part of */
@@ -52,6 +53,8 @@ class Member {
   /** @type {Lease | null} */
   #running = null; // of the work that run() has called
   #usesRun = false;
+  /** @type {StateDirectory | null} */
+  #state = null;
   #failure = ''; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
@@ -106,6 +109,11 @@ class Member {
       pool, instance, this.#nodes, incarnation, attributes, this.#logger, Number(progressDeadlineMs));
     this.#warnOfUnknown(options, OPTIONS);
     if (endsWithProcess && !standalone) this.#machine.processWatch = new ProcessWatch(this.#name, processIdentity(), this.#logger);
+    const { stateDir } = options;
+    check(stateDir === undefined || (typeof stateDir === 'string' && stateDir !== ''), 'stateDir', 'a path', stateDir);
+    if (stateDir && !standalone) {
+      this.#state = new StateDirectory(stateDir, String(pool), String(instance), String(incarnation), this.#logger.warn);
+    }
     this.#files = { ca, certificate, key, tokenFile };
     this.#standalone = standalone ? standaloneNode(String(instance)) : null;
   }
@@ -116,8 +124,16 @@ class Member {
     this.#started = true;
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
     else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
+    if (this.#state) {
+      this.#machine.supersedes = await this.#state.open().catch(async (error) => {
+        await this.#state?.close();
+        throw error;
+      });
+    }
     const checkIns = this.#checkIn();
-    this.#ended = checkIns.then(flush);
+    let loopEnded = () => {};
+    const loop = new Promise((resolve) => (loopEnded = () => resolve(0)));
+    this.#ended = Promise.all([checkIns, loop]).then(() => this.#state?.close()).then(flush);
     try {
       while (!this.#leaving && !this.#machine.over) {
         await flush(); // before the work begins
@@ -142,8 +158,8 @@ class Member {
       if (!this.#machine.over) this.#logger.info(`${this.#name}: leaves the pool`);
       this.leave();
       if (this.#grant) this.#stopped(this.#grant, false);
-      await checkIns;
-      await flush();
+      loopEnded();
+      await this.#ended;
     }
   }
 
@@ -182,7 +198,7 @@ class Member {
     this.#machine.leave(this.#clock());
     this.#wake();
     if (currentLease.getStore() === this.#running) return Promise.resolve(); // the work must not wait for itself
-    if (this.#usesRun || !this.#grant) return this.#ended;
+    if (this.#usesRun) return this.#ended;
     return Promise.race([this.#ended, sleep(LOOP_PATIENCE, undefined, { ref: false })]);
   }
 
@@ -350,6 +366,7 @@ class Member {
       clearTimeout(timeout);
       this.#call = null;
       if (answer) this.#machine.answered(this.#clock(), request, answer[0], answer[1], answer[2]);
+      if (this.#machine.registered && this.#machine.supersedes.splice(0).length) this.#state?.forgetEarlierRuns();
       this.#wake();
     }
     this.#connection.close();

@@ -1,0 +1,21 @@
+// Which earlier runs a state directory proves to be dead.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import test from 'node:test';
+import { StateDirectory } from '../lib/state-directory.js';
+
+test('only a run that has ended is superseded', async (t) => {
+  const root = mkdtempSync(`${tmpdir()}/${'long'.repeat(30)}`);
+  t.after(() => rmSync(root, { recursive: true }));
+  const state = (/** @type {string} */ run, folder = 'x') => new StateDirectory(`${root}/${folder}`, 'p', 'a', run, () => {});
+  const first = state('1');
+  assert.deepEqual(await first.open(), []);
+  await assert.rejects(state('2').open(), /another process/);
+  execFileSync('cp', ['-a', `${root}/x`, `${root}/copy`]);
+  assert.deepEqual(await state('3', 'copy').open(), []);
+  await first.close();
+  const atOnce = await Promise.allSettled([state('4').open(), state('5').open()]);
+  assert.deepEqual(atOnce.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])), [['1']]);
+});
