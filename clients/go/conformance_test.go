@@ -24,6 +24,8 @@ func TestConformance(t *testing.T) {
 			Name                       string
 			Steps                      []step
 			ProgressDeadline, LeaseTTL float64
+			EndsWithProcess            bool
+			Supersedes                 []string
 		}
 		Spread []struct {
 			Pool, Instance string
@@ -42,6 +44,12 @@ func TestConformance(t *testing.T) {
 	for _, each := range table.Cases {
 		t.Run(each.Name, func(t *testing.T) {
 			run := newScriptedRun(table.Response, seconds(each.ProgressDeadline), seconds(each.LeaseTTL))
+			run.machine.supersedes = each.Supersedes
+			if each.EndsWithProcess {
+				run.machine.nodes, run.machine.first = []string{"unix:/agent"}, "unix:/agent"
+				run.machine.declaration = processDeclaration{wanted: true, process: &processIdentity{7, 123}}
+			}
+			run.poll()
 			for number, step := range each.Steps {
 				if err := run.check(step); err != nil {
 					t.Fatalf("step %d: %v", number+1, err)
@@ -73,6 +81,9 @@ type step struct {
 	Write   map[string]string
 	Written []string
 	Notices int
+
+	Unwatched *int
+	Stops     string
 }
 
 // scriptedRun is one case: the client with scripted nodes and clocks.
@@ -95,7 +106,6 @@ func newScriptedRun(response map[string]any, progressDeadline, leaseTTL time.Dur
 	r := &scriptedRun{response: response, member: member, monotonic: 1000 * time.Second, uptime: 5000 * time.Second}
 	r.clock = newLeaseClock(func() time.Duration { return r.monotonic }, func() time.Duration { return r.uptime })
 	r.machine = newStateMachine(member, []string{"http://n1", "http://n2", "http://n3"}, 5, log.New(&r.log, "", 0))
-	r.poll()
 	return r
 }
 
@@ -213,11 +223,15 @@ func (r *scriptedRun) check(s step) error {
 	case s.Suspend != 0 || s.SetUptime != 0:
 		r.uptime += seconds(s.Suspend + s.SetUptime)
 	case s.Unelectable != nil:
-		var reason string
+		var reason *string
 		if err := json.Unmarshal(s.Unelectable, &reason); err != nil {
 			return err
 		}
-		r.machine.setUnelectable(r.clock.now(), reason)
+		if reason == nil {
+			r.machine.setUnelectable(r.clock.now(), "")
+		} else {
+			r.machine.setUnelectable(r.clock.now(), shortened(*reason))
+		}
 	case s.Update != nil:
 		if err := json.Unmarshal(s.Update, &r.member); err != nil {
 			return err
@@ -234,6 +248,14 @@ func (r *scriptedRun) check(s step) error {
 	case s.Notices != 0:
 		if strings.Count(r.log.String(), "stated lease") != s.Notices {
 			return errors.New(r.log.String())
+		}
+	case s.Unwatched != nil:
+		if strings.Count(r.log.String(), "no agent watches") != *s.Unwatched {
+			return errors.New(r.log.String())
+		}
+	case s.Stops != "":
+		if reason := r.grants[0].stopReason(r.clock.now()); reason != s.Stops {
+			return fmt.Errorf("stops: %q", reason)
 		}
 	case s.Shows != nil:
 		return r.shows(s.Shows)
@@ -302,6 +324,9 @@ func (r *scriptedRun) compare(expected map[string]any, sent *request) error {
 		switch name {
 		case "node":
 			fine = (sent.node == r.sent[0].node) == (value == "same")
+		case "reasonBegins":
+			reason, _ := body["unelectableReason"].(string)
+			fine = strings.HasPrefix(reason, value.(string)) && textLength(reason) <= maxText
 		case "leave":
 			fine = sent.leaves == (value == true)
 		case "wait":

@@ -524,6 +524,9 @@ func (m *stateMachine) leave(now time.Duration) {
 	m.leaving = true
 	if m.grant != nil {
 		m.grant.askToStop(now, "CLOSED")
+	} else if m.released != 0 && m.unfit != "" { // the error of failed work comes first
+		m.reportsFailure = m.inFlight == nil
+		m.due = now
 	} else {
 		m.sendNow(now)
 	}
@@ -531,8 +534,8 @@ func (m *stateMachine) leave(now time.Duration) {
 
 // leaveAfterReport leaves after failed work. Only a check-in can carry the error into the history, so one is tried first.
 func (m *stateMachine) leaveAfterReport(now time.Duration) {
-	m.reportsFailure = true
 	m.leave(now)
+	m.reportsFailure = true
 }
 
 func (m *stateMachine) sendNow(now time.Duration) {
@@ -561,7 +564,7 @@ func (m *stateMachine) expire(now time.Duration) {
 		m.reportSoon(now)
 		warnf(m.logger, "%s: %s, and must stop", m.name, m.unfit)
 	}
-	if now >= m.fitAt {
+	if now >= m.fitAt && m.released == 0 { // the release carries the error of failed work
 		m.unfit, m.fitAt, m.prompt = "", never, true
 	}
 }
@@ -630,6 +633,8 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
+		} else if !challenged && r.wait > 0 && a.nextCheckIn <= minPause && now-r.sent >= minPause {
+			m.due, m.prompt = now, true // the cluster calls this instance
 		} else if !challenged {
 			next := now // a change between two long polls is noticed late, so the gap is short
 			if r.wait > 0 || m.fitAt <= now+time.Second {
@@ -749,6 +754,9 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 		delay = maxRetryAfter
 	}
 	pause += delay
+	if m.grant != nil && m.declaration.watched { // a restarted agent watches nothing until the next check-in
+		pause = shorter(pause, time.Second+delay)
+	}
 	if m.grant != nil && pause > (m.grant.writesEnd()-now)/8 {
 		pause = (m.grant.writesEnd() - now) / 8
 	}

@@ -7,7 +7,7 @@ import (
 
 // StopReason returns why the work of this context must stop, or "" while it may continue. It is the first reason.
 //
-// The lease is held until the work has returned after STEP_DOWN, UNELECTABLE (also for a missed progress deadline), RELEASED
+// The lease is held until the work has returned after STEP_DOWN, UNELECTABLE, NO_PROGRESS, RELEASED
 // and CLOSED. It has already ended after LEASE_ENDED, EPOCH_ENDED and SUPERSEDED.
 func StopReason(ctx context.Context) string {
 	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
@@ -31,7 +31,7 @@ func (g *grant) stopReason(now time.Duration) string {
 	case g.reason != "":
 		return g.reason
 	case now >= g.stalls && g.stalls < g.end:
-		return "UNELECTABLE"
+		return "NO_PROGRESS"
 	case now >= g.end:
 		return "LEASE_ENDED"
 	}

@@ -216,6 +216,10 @@ final class MembershipStateMachine {
     }
 
     private ClockDeadline workDeadline() {
+        if (localLease instanceof Stopped stopped && stopped.release()) {
+            return ClockDeadline
+                    .NEVER; // A rest lasts until the cluster has received the release, and with it the error.
+        }
         return rest.map(Rest::end)
                 .orElseGet(() -> localLease instanceof HeldLease ? progressDeadline.deadline() : ClockDeadline.NEVER);
     }

@@ -11,7 +11,13 @@ import java.util.stream.StreamSupport;
 
 /** Case of clients/conformance, which every client must pass. */
 record ConformanceCase(
-        String name, JsonObject response, long progressDeadlineSeconds, long leaseTtlSeconds, List<JsonObject> steps) {
+        String name,
+        JsonObject response,
+        long progressDeadlineSeconds,
+        long leaseTtlSeconds,
+        boolean endsWithProcess,
+        List<Long> supersedes,
+        List<JsonObject> steps) {
 
     static JsonObject readTable() throws IOException {
         return JsonParser.parseString(Files.readString(Path.of("..", "clients", "conformance", "cases.json")))
@@ -30,6 +36,12 @@ record ConformanceCase(
                                 ? each.get("progressDeadline").getAsLong()
                                 : 0,
                         each.has("leaseTtl") ? each.get("leaseTtl").getAsLong() : 0,
+                        each.has("endsWithProcess"),
+                        each.has("supersedes")
+                                ? each.getAsJsonArray("supersedes").asList().stream()
+                                        .map(JsonElement::getAsLong)
+                                        .toList()
+                                : List.of(),
                         StreamSupport.stream(each.getAsJsonArray("steps").spliterator(), false)
                                 .map(JsonElement::getAsJsonObject)
                                 .toList()))

@@ -45,6 +45,9 @@ final class ConformanceRun {
     /** Number of requests that the case has named. */
     private int expected;
 
+    private final Optional<ProcessDeclaration> declaration;
+    private final List<String> unwatched = new ArrayList<>();
+    private final List<StandbyReason> stops = new ArrayList<>();
     private int node;
     private long stop;
     private LeaseTime workBegin = clock.read();
@@ -82,6 +85,22 @@ final class ConformanceRun {
                                                 .toJson(message.getCheckpointWrite()
                                                         .getValuesMap())));
             }
+            if (message.hasEndsWithProcess()) {
+                fields.put(
+                        "endsWithProcess",
+                        "{\"pid\":%d,\"startTicks\":\"%d\"}"
+                                .formatted(
+                                        message.getEndsWithProcess().getPid(),
+                                        message.getEndsWithProcess().getStartTicks()));
+            }
+            if (message.getSupersedesCount() > 0) {
+                fields.put(
+                        "supersedes",
+                        new Gson()
+                                .toJson(message.getSupersedesList().stream()
+                                        .map(Long::toUnsignedString)
+                                        .toList()));
+            }
             fields.put("leaseTtlMs", Long.toString(message.getLeaseTtlMs()));
             Member member = checkIn.reportedState().member();
             fields.put("address", member.address());
@@ -99,8 +118,10 @@ final class ConformanceRun {
         declared = new ReportedState(
                 Member.of("billing", "billing-1").leaseTtl(Duration.ofSeconds(conformanceCase.leaseTtlSeconds())),
                 Optional.empty());
+        declaration = Optional.of(new ProcessDeclaration(Optional.of(new LinuxProcess(7, 123)), unwatched::add))
+                .filter(any -> conformanceCase.endsWithProcess());
         machine = new MembershipStateMachine(
-                declared, List.of(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
+                declared, conformanceCase.supersedes(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));
         perform(machine.start(clock.read()));
     }
 
@@ -178,6 +199,12 @@ final class ConformanceRun {
                         clock.read(), new WorkEnd(new Epoch(workingEpoch()), lasted, false, failure)));
             }
             perform(machine.applicationStopped(clock.read(), stop));
+        } else if (step.has("unwatched")) {
+            assertThat(unwatched).hasSize(step.get("unwatched").getAsInt());
+        } else if (step.has("stops")) {
+            // A new constant of StandbyReason would break the switches of applications, so Java has no NO_PROGRESS.
+            assertThat(stops.get(0).name())
+                    .isEqualTo(step.get("stops").getAsString().replace("NO_PROGRESS", "UNELECTABLE"));
         } else if (step.has("leave")) {
             perform(machine.leave(clock.read()));
         } else if (step.get("over").getAsString().equals("rejected")) {
@@ -235,6 +262,12 @@ final class ConformanceRun {
     private void compare(JsonObject request, Sent actual) {
         Map<String, String> fields = new HashMap<>(actual.fields());
         fields.put("node", actual.node() == sent.get(0).node() ? "same" : "other");
+        if (request.has("reasonBegins")) {
+            fields.put("reasonBegins", request.get("reasonBegins").getAsString());
+            assertThat(fields.get("unelectableReason"))
+                    .startsWith(fields.get("reasonBegins"))
+                    .hasSizeLessThanOrEqualTo(256);
+        }
         compare(request, fields);
     }
 
@@ -289,6 +322,7 @@ final class ConformanceRun {
             JsonObject response = standardResponse.deepCopy();
             response.addProperty("seq", request.seq());
             step.getAsJsonObject("respond").entrySet().forEach(field -> response.add(field.getKey(), field.getValue()));
+            declaration.ifPresent(each -> each.responseReceived(request.seq(), message(response)));
             perform(machine.handleResponse(now, request.seq(), message(response)));
         }
     }
@@ -319,6 +353,9 @@ final class ConformanceRun {
             response.getCheckpointWriteBuilder()
                     .setOutcome(CheckpointOutcome.valueOf(result.get("outcome").getAsString()));
         }
+        if (json.get("processWatch") instanceof JsonObject watch) {
+            response.getProcessWatchBuilder().setWatching(watch.get("watching").getAsBoolean());
+        }
         String role = json.get("role").getAsString();
         return role.equals("ROLE_OF_A_LATER_RELEASE")
                 ? response.setRoleValue(UNKNOWN_ROLE).build()
@@ -340,13 +377,18 @@ final class ConformanceRun {
                 assertThat(sent)
                         .allMatch(earlier ->
                                 earlier.request().seq() < send.message().seq());
-                sent.add(new Sent(send.message(), node));
+                sent.add(new Sent(
+                        declaration
+                                .map(each -> each.addTo(send.message(), true))
+                                .orElse(send.message()),
+                        node));
             } else if (effect instanceof Effect.SwitchEndpoint) {
                 node++;
             } else if (effect instanceof Effect.StartApplication start) {
                 epochs.add(start.epoch());
                 workBegin = clock.read();
             } else if (effect instanceof Effect.StopApplication stopApplication) {
+                stops.add(stopApplication.reason());
                 stop = stopApplication.number();
             } else if (effect instanceof Effect.WriteEnded end) {
                 written.set(
