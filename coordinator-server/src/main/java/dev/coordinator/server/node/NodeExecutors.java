@@ -55,13 +55,17 @@ final class NodeExecutors implements AutoCloseable {
     }
 
     private static ExecutorService lineWriter(String name) {
-        return new ThreadPoolExecutor(
+        ThreadPoolExecutor writer = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(MAX_QUEUED_LINES),
                 named(name, LogQueue.PatientThread::new));
+        // If the first line started the thread just as the node stops, the JDK would drop that thread, and the queued
+        // lines would never be written.
+        writer.prestartCoreThread();
+        return writer;
     }
 
     private static ThreadFactory named(String name) {

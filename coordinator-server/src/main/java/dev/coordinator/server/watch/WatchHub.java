@@ -60,6 +60,9 @@ public final class WatchHub implements AutoCloseable {
                         .setNameFormat("watch-hub")
                         .build(),
                 new ThreadPoolExecutor.DiscardPolicy());
+        // If the first task started the thread just as the hub closes, the JDK would drop that thread, and leave the
+        // queued tasks without one.
+        thread.prestartCoreThread();
     }
 
     /** Must be called for each log entry with changes, in log order and from one thread. Does not block. */
@@ -129,7 +132,6 @@ public final class WatchHub implements AutoCloseable {
     /** Like {@link #endWatches}; later changes are ignored. */
     @Override
     public void close() {
-
         endWatches();
         thread.shutdown();
         try {
