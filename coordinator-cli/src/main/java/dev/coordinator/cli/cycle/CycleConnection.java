@@ -64,11 +64,27 @@ final class CycleConnection {
         this.channel = channel;
     }
 
-    /** @throws CycleException if the request is malformed or too long */
-    CycleRequest readRequest() throws IOException {
+    /**
+     * Decodes a sample request. On a busy machine, loading the decoder's classes takes seconds, which would otherwise
+     * count against the time that the first program has for sending its request.
+     */
+    static void loadDecoder() {
+        EmbeddedChannel decoder = newDecoder();
+        decoder.writeInbound(
+                Unpooled.copiedBuffer("POST / HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}", StandardCharsets.US_ASCII));
+        decoder.finishAndReleaseAll();
+    }
+
+    private static EmbeddedChannel newDecoder() {
         EmbeddedChannel decoder =
                 new EmbeddedChannel(new HttpRequestDecoder(new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADER_BYTES)));
         decoder.config().setAllocator(new UnpooledByteBufAllocator(false));
+        return decoder;
+    }
+
+    /** @throws CycleException if the request is malformed or too long */
+    CycleRequest readRequest() throws IOException {
+        EmbeddedChannel decoder = newDecoder();
         try {
             HttpRequest head = (HttpRequest) next(decoder);
             ByteArrayOutputStream body = new ByteArrayOutputStream();

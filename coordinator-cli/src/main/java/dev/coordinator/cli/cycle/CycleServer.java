@@ -75,6 +75,7 @@ public final class CycleServer implements AutoCloseable {
 
     static CycleServer start(Time time, UnixListenAddress address, CycleApi api, Consumer<String> reporter)
             throws IOException {
+        CycleConnection.loadDecoder();
         UnixSocketFile file = UnixSocketFile.prepare(address);
         CycleServer server =
                 new CycleServer(time, api, ServerSocketChannel.open(StandardProtocolFamily.UNIX), file, reporter);
