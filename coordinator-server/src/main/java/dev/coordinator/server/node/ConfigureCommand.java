@@ -68,6 +68,8 @@ final class ConfigureCommand implements Callable<Integer> {
     /** Data directory of the configuration that the Linux packages install. */
     private static final Path INSTALLED_DATA = Path.of("/var/lib/coordinator/local");
 
+    private static final int MAX_PORT = 65_535;
+
     @CommandLine.Option(names = "--node", required = true, paramLabel = "ID", description = "Id of this node.")
     private String node = "";
 
@@ -95,9 +97,12 @@ final class ConfigureCommand implements Callable<Integer> {
 
     @CommandLine.Option(
             names = "--http",
-            description = "Also serve HTTP, on port " + ConfigurationLoader.DEFAULT_HTTP_PORT
-                    + " of the node's address:" + " for clients without gRPC, the web console and metrics.")
+            description = "Also serve HTTP at the node's address: for clients without gRPC, the web console and"
+                    + " metrics. The port is " + ConfigurationLoader.DEFAULT_HTTP_PORT + ", or that of --http-port.")
     private boolean http;
+
+    @CommandLine.Option(names = "--http-port", paramLabel = "PORT", description = "Like --http, on this port.")
+    private @Nullable Integer httpPort;
 
     @CommandLine.Option(
             names = "--insecure",
@@ -214,6 +219,9 @@ final class ConfigureCommand implements Callable<Integer> {
         if (file.toString().equals("-")) {
             throw usage("--config must be a file, not standard output.");
         }
+        if (httpPort != null && (httpPort < 1 || httpPort > MAX_PORT)) {
+            throw usage("--http-port must be between 1 and " + MAX_PORT + ", not " + httpPort + ".");
+        }
         if (backup != null && join) {
             throw usage("--restore creates a new cluster, and --join enters a running one. Use one of them.");
         }
@@ -273,10 +281,11 @@ final class ConfigureCommand implements Callable<Integer> {
         text.set("node.data_dir", directory);
         text.set("cluster.id", id);
         text.setNodes(nodes);
-        if (http) {
+        if (http || httpPort != null) {
+            int port = httpPort == null ? ConfigurationLoader.DEFAULT_HTTP_PORT : httpPort;
             nodes.stream()
                     .filter(each -> each.id().equals(node))
-                    .map(self -> new HostPort(self.api().host(), ConfigurationLoader.DEFAULT_HTTP_PORT))
+                    .map(self -> new HostPort(self.api().host(), port))
                     .forEach(listen -> text.set("http.listen", listen));
         }
         if (insecure) {
@@ -319,7 +328,9 @@ final class ConfigureCommand implements Callable<Integer> {
         List<String> names = List.of("ca.crt", node + ".crt", node + ".key");
         for (String name : names) {
             if (!Files.isReadable(folder.resolve(name)) || !Files.isRegularFile(folder.resolve(name))) {
-                throw usage("--tls: can't read " + folder.resolve(name) + ". `coordctl certs pki` creates it.");
+                throw usage("--tls: can't read " + folder.resolve(name) + ". Copy " + String.join(", ", names)
+                        + " into " + folder + ", from the machine on which `coordctl certs` has created them."
+                        + " All nodes need certificates of the same CA.");
             }
         }
         return names;

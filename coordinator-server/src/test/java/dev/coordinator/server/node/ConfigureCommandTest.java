@@ -454,6 +454,28 @@ final class ConfigureCommandTest {
     }
 
     @Test
+    void httpCanHaveAnotherPort() throws Exception {
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--http-port", "65536"))
+                .isEqualTo(2);
+        assertThat(output.toString()).contains("--http-port must be between 1 and 65535, not 65536");
+        assertThat(config()).doesNotExist();
+
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--http-port", "8443"))
+                .isZero();
+        assertThat(Files.readString(config())).contains("127.0.0.1:8443");
+    }
+
+    @Test
+    void missingCertificatesAreToBeCopiedAndNotCreatedAgain() throws Exception {
+        Path pki = folder.resolve("not-copied");
+
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--tls", pki.toString()))
+                .isEqualTo(2);
+
+        assertThat(output.toString()).contains("Copy ca.crt, n1.crt, n1.key into " + pki);
+    }
+
+    @Test
     void linksStayLinksAndOtherThingsThanFilesAreRejected() throws Exception {
         Path pki = certificates("one");
         Path real = folder.resolve("real.yaml");
