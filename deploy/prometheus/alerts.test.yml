@@ -705,6 +705,32 @@ tests:
           - {labels: '{alertname="CoordinatorCertificateExpires"}', value: 1}
           - {labels: '{alertname="CoordinatorCertificateFailing"}', value: 1}
 
+  # Keys of issuers and files of a webhook: n1 has lasting problems; those of n2 end after three minutes.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_issuers_failing{job="coordinator", instance="n1"}'
+        values: '1x60'
+      - series: 'coordinator_issuer_keys_left_out{job="coordinator", instance="n1"}'
+        values: '2x60'
+      - series: 'coordinator_webhook_files_failing{job="coordinator", instance="n1", webhook="pager"}'
+        values: '1x60'
+      - series: 'coordinator_issuers_failing{job="coordinator", instance="n2"}'
+        values: '1x3 0x56'
+      - series: 'coordinator_issuer_keys_left_out{job="coordinator", instance="n2"}'
+        values: '2x3 0x56'
+      - series: 'coordinator_webhook_files_failing{job="coordinator", instance="n2", webhook="pager"}'
+        values: '1x3 0x56'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorIssuerFailing"}', value: 1}
+          - {labels: '{alertname="CoordinatorIssuerKeysLeftOut"}', value: 1}
+          - {labels: '{alertname="CoordinatorWebhookFilesFailing"}', value: 1}
+
   # A certificate of 24 hours: no alert until its renewal is late.
   - interval: 1m
     input_series:

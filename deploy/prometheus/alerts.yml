@@ -312,6 +312,34 @@ groups:
           description: >-
             The node continues with the old one, and would not start again. event=certificate-not-reloaded has the reason.
 
+      - alert: CoordinatorIssuerFailing
+        expr: coordinator_issuers_failing > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} can't fetch the keys of a token issuer"
+          description: >-
+            The previous keys stay in use, also those that the issuer has withdrawn, and tokens with a new key are
+            rejected. coordctl doctor names the issuer and the reason.
+
+      - alert: CoordinatorIssuerKeysLeftOut
+        expr: coordinator_issuer_keys_left_out > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} can't use {{ $value }} keys of token issuers"
+          description: >-
+            Tokens that are signed with these keys are rejected. event=issuer-keys-left-out names the keys and the reasons.
+
+      - alert: CoordinatorWebhookFilesFailing
+        expr: coordinator_webhook_files_failing == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: the changed files of webhook {{ $labels.webhook }} can't be used"
+          description: >-
+            The node continues with their previous content. event=webhook-files-not-read has the reason.
+
       - alert: CoordinatorWebhookLags
         expr: max by (job, webhook) (coordinator_webhook_lag_seconds) > 600
         for: 5m
