@@ -50,7 +50,7 @@
 
     <!-- Raft. -->
     <jraft.version>1.4.1</jraft.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <disruptor.version>3.4.4</disruptor.version>
     <!-- Newer than JRaft requires. Tested with elections, commits and snapshots. -->
@@ -58,34 +58,32 @@
     <jna.version>5.19.1</jna.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
 
-    <!-- gRPC and Protocol Buffers. JRaft and gRPC 1.82 both use Protocol Buffers 3.25. -->
+    <!-- gRPC and Protocol Buffers. JRaft and gRPC both use Protocol Buffers 3.25. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <grpc.version>1.82.4</grpc.version>
-    <!-- Generator of the stubs. This is the last 1.82 version published as an executable. -->
-    <grpc-generator.version>1.82.2</grpc-generator.version>
+    <grpc.version>1.86.0</grpc.version>
     <google-common-protos.version>2.64.1</google-common-protos.version>
 
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <prometheus.version>1.9.0</prometheus.version>
+    <logback.version>1.6.10</logback.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.15</jline.version>
+    <jline.version>3.30.17</jline.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <!-- The starter supports both, and only its modules use them. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-6.version>6.2.19</spring-6.version>
-    <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
 
     <!-- Pinned because libraries require different versions. -->
-    <guava.version>33.6.0-jre</guava.version>
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
-    <gson.version>2.14.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
+    <gson.version>2.15.0</gson.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
 
     <!-- Prevents warnings about JRaft's generated code, which is old. Set here, because a library class may load before
@@ -104,6 +102,9 @@
     <test.home>${maven.multiModuleProjectDirectory}/target/home</test.home>
     <!-- Loads the extensions of coordinator-test-support. -->
     <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>
+    <!-- A test that hangs prints all threads and fails, instead of blocking the build. Not for the long runs. -->
+    <test.timeout>junit.jupiter.execution.timeout.default = 10 m
+      junit.jupiter.execution.timeout.threaddump.enabled = true</test.timeout>
     <!-- The tier, as JUnit tag expressions for the classes named *Test and *IT. The profile "full" changes them. -->
     <unit.tags>!full</unit.tags>
     <integration.tags>first</integration.tags>
@@ -509,7 +510,8 @@
               <TZ>UTC</TZ>
             </environmentVariables>
             <properties>
-              <configurationParameters>${test.junit}</configurationParameters>
+              <configurationParameters>${test.junit}
+                ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
         </plugin>
@@ -526,7 +528,8 @@
               <TZ>UTC</TZ>
             </environmentVariables>
             <properties>
-              <configurationParameters>${test.junit}</configurationParameters>
+              <configurationParameters>${test.junit}
+                ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
           <executions>
@@ -545,6 +548,9 @@
                   <include>**/*.java</include>
                 </includes>
                 <argLine>${test.jvm} @{long.${run}}</argLine>
+                <properties>
+                  <configurationParameters>${test.junit}</configurationParameters>
+                </properties>
                 <forkCount>1</forkCount>
                 <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-long.xml</summaryFile>
               </configuration>

@@ -28,7 +28,8 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -78,7 +79,8 @@ public final class FakeNode implements AutoCloseable {
 
     /** Node that listens at a Unix domain socket. */
     public FakeNode(Path socket) {
-        EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("fake-node", true));
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("fake-node", true), NioIoHandler.newFactory());
         socketAddress = UnixDomainSocketAddress.of(socket);
         server = started(NettyServerBuilder.forAddress(socketAddress)
                 .bossEventLoopGroup(loop)

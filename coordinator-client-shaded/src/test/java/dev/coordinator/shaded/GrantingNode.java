@@ -12,7 +12,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -39,7 +40,8 @@ final class GrantingNode extends LeaseServiceGrpc.LeaseServiceImplBase implement
     }
 
     static GrantingNode atSocket(Path socket) throws IOException {
-        EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("node", true));
+        EventLoopGroup loop =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("node", true), NioIoHandler.newFactory());
         return new GrantingNode(
                 NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
                         .bossEventLoopGroup(loop)

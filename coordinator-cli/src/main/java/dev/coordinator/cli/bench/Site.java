@@ -3,7 +3,8 @@ package dev.coordinator.cli.bench;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,8 +48,10 @@ final class Site implements AutoCloseable {
             int maxConnecting) {
         this(
                 time,
-                new NioEventLoopGroup(
-                        Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("site", true)),
+                new MultiThreadIoEventLoopGroup(
+                        Runtime.getRuntime().availableProcessors(),
+                        new DefaultThreadFactory("site", true),
+                        NioIoHandler.newFactory()),
                 prefix,
                 count,
                 nodes,

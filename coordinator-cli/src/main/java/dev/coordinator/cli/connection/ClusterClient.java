@@ -11,7 +11,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.Collection;
@@ -307,7 +308,8 @@ public final class ClusterClient implements AutoCloseable {
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
     private synchronized EventLoopGroup group() {
         if (group == null) {
-            group = new NioEventLoopGroup(1, new DefaultThreadFactory("coordctl-network", true));
+            group = new MultiThreadIoEventLoopGroup(
+                    1, new DefaultThreadFactory("coordctl-network", true), NioIoHandler.newFactory());
         }
         return group;
     }

@@ -5,13 +5,14 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -44,8 +45,8 @@ public record EventLoops(EventLoopGroup group, boolean isNative, Consumer<Channe
     public static EventLoops start(String name, int threads) {
         ThreadFactory named = new DefaultThreadFactory(name, true);
         return Epoll.isAvailable()
-                ? new EventLoops(new EpollEventLoopGroup(threads, named), true)
-                : new EventLoops(new NioEventLoopGroup(threads, named), false);
+                ? new EventLoops(new MultiThreadIoEventLoopGroup(threads, named, EpollIoHandler.newFactory()), true)
+                : new EventLoops(new MultiThreadIoEventLoopGroup(threads, named, NioIoHandler.newFactory()), false);
     }
 
     /** Returns the same threads, with another listener for connections to Unix domain sockets. */

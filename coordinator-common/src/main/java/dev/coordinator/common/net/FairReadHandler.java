@@ -6,8 +6,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.EpollChannelConfig;
-import io.netty.channel.epoll.EpollMode;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,10 +32,6 @@ final class FairReadHandler extends ChannelDuplexHandler {
                 .config()
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(MIN_BYTES, MORE_LIKELY_BYTES, MAX_BYTES)
                         .maxMessagesPerRead(1));
-        // Otherwise each message is followed by a second read that finds nothing, and passes all handlers.
-        if (connection.config() instanceof EpollChannelConfig epoll) {
-            epoll.setEpollMode(EpollMode.LEVEL_TRIGGERED);
-        }
         connection.pipeline().addFirst(new FairReadHandler());
     }
 

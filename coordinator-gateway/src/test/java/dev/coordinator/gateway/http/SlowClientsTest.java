@@ -16,7 +16,8 @@ import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +43,7 @@ final class SlowClientsTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final int MUCH = 64 << 20;
 
-    private final EventLoopGroup loops = new NioEventLoopGroup(1);
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final AtomicReference<HttpExchange> open = new AtomicReference<>();
     private final List<LimitKind> reached = new CopyOnWriteArrayList<>();
     private final CountDownLatch gone = new CountDownLatch(1);
