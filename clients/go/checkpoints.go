@@ -191,6 +191,14 @@ func (q *checkpointQueue) rejected(message string) {
 	}
 }
 
+// denied means that the primary has just lost its access. A proxy may have delivered a copy of the write before that.
+func (q *checkpointQueue) denied(message string) {
+	q.renewsFirst = true
+	if len(q.writes) > 0 {
+		q.endFirst(&CheckpointError{"OUTCOME_UNKNOWN", "access has ended during the write: " + message})
+	}
+}
+
 func (q *checkpointQueue) leaseEnded() {
 	for len(q.writes) > 0 {
 		q.endFirst(q.writes[0].tooLate(q.writes[0].attempts > 0))

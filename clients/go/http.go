@@ -77,7 +77,7 @@ func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 	case reused.Load() && (response == nil || result.status == 408): // with 408, some proxies close an idle connection
 		err = errClosed
 	case err != nil:
-		err = withSocketHint(r.node, err)
+		err = withSocketHint(r.node, explainWithheld(err, t.member.Certificate))
 	}
 	if err != nil || result.status == 401 { // the certificate of this connection may have expired
 		link.close()
@@ -184,7 +184,7 @@ func (m Member) tls() (*tls.Config, error) {
 		}
 	}
 	if m.Certificate != "" {
-		pair, err := tls.LoadX509KeyPair(m.Certificate, m.Key)
+		pair, err := loadChain(m.Certificate, m.Key)
 		if err != nil {
 			return nil, err
 		}

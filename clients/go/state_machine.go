@@ -310,6 +310,11 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		m.retry(now, fmt.Sprintf("%d: %s", status, message(body)), strconv.Itoa(status), 0)
 		return
 	}
+	if m.grant != nil && r.body["checkpointWrite"] != nil && (status == 401 || status == 403) {
+		m.grant.queue.denied(fmt.Sprintf("%d: %s", status, message(body)))
+		m.repeat(now, true)
+		return
+	}
 	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && status < 500 && !transient {
 		m.grant.queue.rejected(fmt.Sprintf("%d: %s", status, message(body)))
 		m.repeat(now, true)

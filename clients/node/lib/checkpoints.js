@@ -182,6 +182,16 @@ class CheckpointQueue {
     write?.end(rejection(error, write.attempts > 1));
   }
 
+  /**
+   * The primary has just lost its access. A proxy may have delivered a copy of the write before that.
+   *
+   * @param {string} message
+   */
+  denied(message) {
+    this.#renewsFirst = true;
+    this.#writes.shift()?.end(new CheckpointError('OUTCOME_UNKNOWN', `access has ended during the write: ${message}`));
+  }
+
   leaseEnded() {
     for (const write of this.#writes.splice(0)) write.end(tooLate(write, write.attempts > 0));
   }

@@ -3,6 +3,7 @@
 const { readFile } = require('./builtins.js').fs.promises;
 const { http, https } = require('./builtins.js');
 const { isIP } = require('./builtins.js').net;
+const { ownFirst, withheld } = require('./certificate.js');
 const { isSocket, notHttp, socketPath } = require('./endpoints.js');
 const { ConnectionClosedError } = require('./state-machine.js');
 
@@ -28,7 +29,7 @@ class Connection {
     const name = isIP(host) || host.startsWith('[') ? {} : { servername: host };
     return this.#agent ??= url.protocol === 'https:'
       // Verified even if NODE_TLS_REJECT_UNAUTHORIZED is 0.
-      ? new https.Agent({ ...options, ...name, ca: ca && anchors(ca), cert, key, rejectUnauthorized: true })
+      ? new https.Agent({ ...options, ...name, ca: ca && anchors(ca), cert: ownFirst(cert, key), key, rejectUnauthorized: true })
       : new http.Agent(options);
   }
 
@@ -86,6 +87,7 @@ async function send(request, files, signal, connection = new Connection()) {
     call.on('error', (error) => {
       const closed = !responds && connection.used.has(call.socket) && ['ECONNRESET', 'EPIPE'].includes(error.code);
       if (error.code === 'HPE_INVALID_CONSTANT') reject(new Error(notHttp(request.node)));
+      else if (cert && error.message.includes('certificate required')) reject(new Error(withheld(files.certificate)));
       else reject(closed ? new ConnectionClosedError() : error);
     });
     call.end(body);

@@ -151,6 +151,9 @@ class MembershipStateMachine {
     } else if (status === 400 && request.body.checkpointWrite && text.includes('"STALE_SEQUENCE"')) {
       // A proxy may have sent the request twice, and the first copy was applied.
       this.#retry(now, `${status}: ${message(text)}`, status, 0);
+    } else if (request.body.checkpointWrite && (status === 401 || status === 403)) {
+      this.grant?.writes.denied(`${status}: ${message(text)}`);
+      this.#repeat(now);
     } else if (request.body.checkpointWrite && status !== 200 && status < 500 && !TRANSIENT.includes(status)) {
       this.grant?.writes.rejected(`${status}: ${message(text)}`);
       this.#repeat(now);

@@ -131,6 +131,12 @@ class CheckpointQueue:
             too_old = "checkpointWrite: unknown field" in message
             write.end(_rejection(_node_too_old() if too_old else CheckpointError("REJECTED", message), write.attempts > 1))
 
+    def denied(self, message: str) -> None:
+        """The primary has just lost its access. A proxy may have delivered a copy of the write before that."""
+        self._renews_first = True
+        if self._writes:
+            self._writes.popleft().end(CheckpointError("OUTCOME_UNKNOWN", f"access has ended during the write: {message}"))
+
     def lease_ended(self) -> None:
         while self._writes:
             write = self._writes.popleft()

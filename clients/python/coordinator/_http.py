@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Callable, List, Optional, Tuple
 from urllib.parse import urlsplit
 
+from ._certificate import load_chain, withheld
 from ._endpoints import is_socket, not_http, socket_path
 from ._state_machine import ConnectionClosed, Request
 
@@ -95,6 +96,10 @@ class Transport:
             if kept and response is None:
                 raise ConnectionClosed(str(failed)) from failed
             raise
+        except ssl.SSLError as failed:
+            if self._certificate and "certificate required" in str(failed):
+                raise OSError(withheld(self._certificate)) from failed
+            raise
         except http.client.BadStatusLine as failed:
             raise OSError(not_http(request.node)) from failed
         finally:
@@ -135,7 +140,7 @@ class Transport:
             context = ssl.create_default_context(cafile=self._ca)
             context.verify_flags |= PARTIAL_CHAIN
             if self._certificate:
-                context.load_cert_chain(self._certificate, self._key)
+                load_chain(context, self._certificate, self._key)
             self._context = context
         return self._context
 

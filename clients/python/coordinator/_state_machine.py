@@ -206,6 +206,9 @@ class MembershipStateMachine:
         elif status == 400 and "checkpointWrite" in request.body and '"STALE_SEQUENCE"' in text:
             # A proxy may have sent the request twice, and the first copy was applied.
             self._retry(now, "%d: %s" % (status, _message(text)), str(status), 0.0)
+        elif self.grant and "checkpointWrite" in request.body and status in (401, 403):
+            self.grant.writes.denied("%d: %s" % (status, _message(text)))
+            self._repeat(now)
         elif self.grant and "checkpointWrite" in request.body and status < 500 and status not in (200, *TRANSIENT):
             self.grant.writes.rejected("%d: %s" % (status, _message(text)))
             self._repeat(now)

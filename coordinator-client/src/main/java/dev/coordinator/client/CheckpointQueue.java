@@ -78,10 +78,16 @@ final class CheckpointQueue {
         }
     }
 
-    /** The latest check-in, which carried a write, was rejected as a whole. */
-    void checkInRejected(String message) {
+    /**
+     * The latest check-in, which carried a write, was rejected as a whole. If it was denied, the primary has just lost
+     * its access, and a proxy may have delivered a copy of the request before that.
+     */
+    void checkInRejected(RequestFailure.PermanentRejection rejection) {
         renewsFirst = true;
-        endFirst(rejection(Reason.REJECTED, message, isRepeated()));
+        endFirst(
+                rejection.denied()
+                        ? failure(Reason.OUTCOME_UNKNOWN, "access has ended during the write: " + rejection.message())
+                        : rejection(Reason.REJECTED, rejection.message(), isRepeated()));
     }
 
     void leaseEnded(Epoch epoch) {

@@ -136,8 +136,8 @@ final class MembershipStateMachine {
         expireLease(now);
         Optional<SentRequest> attempt = inFlightRequests.remove(seq);
         if (!ended && attempt.isPresent() && inFlightRequests.isLatest(seq) && checkInSchedule.isWaiting()) {
-            if (requestFailure instanceof RequestFailure.PermanentRejection && writes.isCarriedBy(seq)) {
-                writes.checkInRejected(requestFailure.message());
+            if (requestFailure instanceof RequestFailure.PermanentRejection rejection && writes.isCarriedBy(seq)) {
+                writes.checkInRejected(rejection);
                 sendRequest(now);
             } else {
                 status = status.withFailure(requestFailure.message());

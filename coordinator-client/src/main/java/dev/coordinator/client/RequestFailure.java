@@ -29,8 +29,13 @@ sealed interface RequestFailure {
      * The request was rejected, and will be rejected again until something is changed.
      *
      * @param invalidField whether only a change of the request itself can help
+     * @param denied whether the cause is the caller's credential or permission
      */
-    record PermanentRejection(String message, boolean invalidField) implements RequestFailure {
+    record PermanentRejection(String message, boolean invalidField, boolean denied) implements RequestFailure {
+
+        PermanentRejection(String message, boolean invalidField) {
+            this(message, invalidField, false);
+        }
 
         PermanentRejection(String message) {
             this(message, false);
@@ -71,6 +76,7 @@ sealed interface RequestFailure {
                 reason.isEmpty() || reason.equals("NODE_STALLED") ? new Unreachable(message) : retryLater;
             case OK, CANCELLED, UNKNOWN, INTERNAL, DEADLINE_EXCEEDED -> new Unreachable(message);
             case ABORTED -> retryLater;
+            case UNAUTHENTICATED, PERMISSION_DENIED -> new PermanentRejection(message, false, true);
             case RESOURCE_EXHAUSTED -> reason.equals("LIMIT_REACHED") ? new PermanentRejection(message) : retryLater;
             case NOT_FOUND ->
                 reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new PermanentRejection(message);

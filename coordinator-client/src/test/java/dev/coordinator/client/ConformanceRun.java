@@ -308,8 +308,9 @@ final class ConformanceRun {
             perform(machine.handleFailure(
                     now,
                     request.seq(),
-                    status == 403 || invalidField
-                            ? new RequestFailure.PermanentRejection(Integer.toString(status), invalidField)
+                    status == 403 || status == 404 || invalidField
+                            ? new RequestFailure.PermanentRejection(
+                                    Integer.toString(status), invalidField, status == 403)
                             : new RequestFailure.RetryLater(Integer.toString(status), retryAfter)));
         } else if (step.has("firstFails") && sent.get(number - 1).node() == 0) {
             throw new AssertionError("a check-in went to the node that is down");
