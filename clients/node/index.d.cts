@@ -8,7 +8,7 @@ export interface Lease {
   readonly epoch: number;
   /**
    * Aborted when the work must stop: the lease has ended, or the cluster hands it over. `signal.aborted` is exact, also
-   * when a busy event loop delays the event.
+   * when a busy event loop delays the event. `signal.reason` is an AbortError with the property `stopReason`.
    */
   readonly signal: AbortSignal;
   /** The same as `signal.aborted`. Needs no network. */
@@ -123,11 +123,23 @@ export class Member implements AsyncIterable<Lease> {
    * Runs the work whenever this instance is primary, until leave() is called. Unlike the loop, it expects that work
    * throws when its signal is aborted. Other errors end the membership and are thrown again. With `retry` they are
    * logged instead, and the work runs again after a rest or on another instance.
+   *
+   * Without work, the instance only holds the lease for functions with primaryOnly().
    */
-  run(work: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
+  run(work?: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
   /**
-   * Stops the work, releases the lease and ends the loop. Resolves when that is done; inside the work of run(), at once.
-   * For the body of a `for await` loop, which may be the caller, it waits for ten seconds at most.
+   * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
+   * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
+   *
+   * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
+   * to the caller. It doesn't affect the lease.
+   */
+  primaryOnly<Args extends unknown[], Result>(
+    job: (lease: Lease, ...args: Args) => Result,
+  ): (...args: Args) => Promise<Awaited<Result> | typeof SKIPPED | typeof STOPPED>;
+  /**
+   * Stops the work, releases the lease and ends the loop. Resolves when that is done; inside the work, at once.
+   * For the body of a `for await` loop, it waits for ten seconds at most.
    */
   leave(): Promise<void>;
   /** The role of this instance, the primary, and why check-ins fail. Needs no network. */
@@ -143,6 +155,12 @@ export class Member implements AsyncIterable<Lease> {
   /** Changes what is given. `labels` replace all earlier ones. */
   update(attributes: Attributes): void;
 }
+
+/** Result of a function with primaryOnly() that didn't run, because this instance isn't primary. */
+export const SKIPPED: unique symbol;
+
+/** Result of a function with primaryOnly() that was aborted, because this instance had to stop. */
+export const STOPPED: unique symbol;
 
 /** The cluster can never accept the check-ins of this instance, because a value is invalid. */
 export class RejectedError extends Error {}

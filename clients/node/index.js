@@ -1,3 +1,3 @@
 import './lib/import-builtins.mjs';
 
-export { CheckpointError, Member, RejectedError, SupersededError } from './index.cjs';
+export { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError } from './index.cjs';

@@ -72,21 +72,7 @@ class Grant {
 
   /** @param {number} now */
   progress(now) {
-    if (now < this.stalls && this.stalls < Infinity) this.stalls = now + this.#progressDeadline;
-  }
-
-  /**
-   * Nothing runs, so no progress is expected.
-   *
-   * @param {number} now
-   */
-  suspendDeadline(now) {
-    if (now < this.stalls) this.stalls = Infinity;
-  }
-
-  /** @param {number} now */
-  resumeDeadline(now) {
-    this.stalls = Math.min(this.stalls, now + this.#progressDeadline);
+    if (now < this.stalls) this.stalls = now + this.#progressDeadline;
   }
 }
 

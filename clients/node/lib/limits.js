@@ -65,13 +65,25 @@ function spreadPriority(pool, instance, priority) {
 }
 
 /**
+ * @param {unknown} value
+ * @returns {string} also for an object without a prototype, or whose toString() throws
+ */
+function textOf(value) {
+  try {
+    return String(value);
+  } catch {
+    return `unprintable ${typeof value}`;
+  }
+}
+
+/**
  * Returns a reason that a node accepts. It often is the text of an error, so it is never refused.
  *
  * @param {unknown} reason
  * @returns {string}
  */
 function shortened(reason) {
-  return String(reason).replace(/\s+/g, ' ').trim().slice(0, MAX_TEXT).replace(/\p{C}/gu, '?');
+  return textOf(reason).replace(/\s+/g, ' ').trim().slice(0, MAX_TEXT).replace(/\p{C}/gu, '?');
 }
 
 /**
@@ -92,4 +104,4 @@ function check(allowed, field, rule, value) {
   if (!allowed) throw new TypeError(`${field} must be ${rule}, was '${String(value).slice(0, 300)}'`);
 }
 
-module.exports = { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority };
+module.exports = { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf };

@@ -8,10 +8,12 @@ const { isDeepStrictEqual } = require('./builtins.js').util;
 const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
 const { endpoints } = require('./endpoints.js');
+const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
-const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority } = require('./limits.js');
+const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf } = require('./limits.js');
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
+const { stopSignal } = require('./signal.js');
 const { standaloneNode } = require('./standalone.js');
 const { StateDirectory } = require('./state-directory.js');
 const { MembershipStateMachine } = require('./state-machine.js');
@@ -20,14 +22,13 @@ const { MembershipStateMachine } = require('./state-machine.js');
 /** @import { Grant } from './grant.js' */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
-const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop, which may be its caller
+const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
   'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir',
 ];
 
-/** @type {import('node:async_hooks').AsyncLocalStorage<Lease>} the lease of the work that the caller is part of */
-const currentLease = new AsyncLocalStorage();
+const SKIPPED = Symbol('SKIPPED'), STOPPED = Symbol('STOPPED');
 
 class SupersededError extends Error {
   name = 'SupersededError';
@@ -50,15 +51,19 @@ class Member {
   #leaving = false;
   #started = false;
   #ended = Promise.resolve(); // when the work has stopped and the pool is left
-  /** @type {Lease | null} */
-  #running = null; // of the work that run() has called
+  /** @type {{ lease: Lease, grant: Grant } | null} */
+  #running = null; // while the work or a function with primaryOnly runs
+  /** @type {import('node:async_hooks').AsyncLocalStorage<Lease | null>} */
+  #callersLease = new AsyncLocalStorage(); // of the work that the caller is part of
+  #eventLoop = new EventLoopWatch(this.#clock);
+  #warnedOfSkips = false;
   #usesRun = false;
   /** @type {StateDirectory | null} */
   #state = null;
   #failure = ''; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
-  #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority;
+  #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority; #hasDeadline;
 
   /**
    * @param {string} pool
@@ -87,6 +92,7 @@ class Member {
       attributes.fencingAudience = signedTokensFor;
     }
     check(progressDeadlineMs > 0, 'progressDeadlineMs', 'above 0', progressDeadlineMs);
+    this.#hasDeadline = progressDeadlineMs < Infinity;
     // The text 'false' would make every instance primary.
     check(typeof standalone === 'boolean', 'standalone', 'a boolean', standalone);
     const incarnation = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n; // identifies this run
@@ -119,7 +125,24 @@ class Member {
   }
 
   /** @returns {AsyncGenerator<Lease, void, void>} */
-  async *[Symbol.asyncIterator]() {
+  [Symbol.asyncIterator]() {
+    const leases = this.#leases(), next = leases.next.bind(leases), callersLease = this.#callersLease;
+    leases.next = () => callersLease.run(null, async () => {
+      const result = await next();
+      return result.done ? result : {
+        done: false,
+        // The loop reads this just before its body, and in the body's context. So leave() can tell who calls it.
+        get value() {
+          callersLease.enterWith(result.value);
+          return result.value;
+        },
+      };
+    });
+    return leases;
+  }
+
+  /** @returns {AsyncGenerator<Lease, void, void>} */
+  async *#leases() {
     if (this.#started) throw new Error('a member can be used only once');
     this.#started = true;
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
@@ -143,12 +166,15 @@ class Member {
         } else if (grant.mustStop(this.#clock())) {
           this.#stopped(grant, false); // has ended before its work began
         } else {
-          const stop = new AbortController(), guard = this.#guard(grant, stop);
+          const { signal, refresh } = stopSignal(() => grant.stopReason(this.#clock()));
+          const lease = this.#lease(grant, signal), guard = this.#guard(grant, refresh);
+          this.#running = { lease, grant };
           try {
-            yield this.#lease(grant, stop);
+            yield lease;
           } finally {
             this.#stopped(grant, true);
             await guard;
+            this.#running = null;
           }
         }
       }
@@ -160,6 +186,7 @@ class Member {
       if (this.#grant) this.#stopped(this.#grant, false);
       loopEnded();
       await this.#ended;
+      this.#callersLease.disable();
     }
   }
 
@@ -168,28 +195,55 @@ class Member {
    * @param {{ retry?: boolean }} options
    * @returns {Promise<void>}
    */
-  async run(work, options = {}) {
+  async run(work = hold, options = {}) {
     const { retry = false } = options;
     check(typeof work === 'function', 'the work', 'a function', work);
+    if (work === hold && this.#hasDeadline) {
+      throw new TypeError('a member without work must not set progressDeadlineMs: nothing reports progress between calls');
+    }
     this.#warnOfUnknown(options, ['retry']);
     this.#usesRun = true;
-    for await (const lease of this) {
+    for await (const lease of this.#leases()) {
       try {
-        this.#running = lease;
-        await currentLease.run(lease, work, lease);
+        await this.#callersLease.run(lease, work, lease);
       } catch (error) {
         if (lease.mustStop()) {
-          const aborted = /** @type {Error | undefined} */ (error)?.name === 'AbortError';
-          if (!aborted) this.#logger.warn(`${this.#name}: the work stopped with an error:`, error);
+          if (!isAbort(error)) this.#logger.warn(`${this.#name}: the work stopped with an error:`, error);
           continue;
         }
-        this.#failure = String(error) || 'an error';
+        this.#failure = textOf(error) || 'an error';
         if (!retry) throw error;
         this.#logger.warn(`${this.#name}: the error of the work:`, error);
-      } finally {
-        this.#running = null;
       }
     }
+  }
+
+  /**
+   * @param {(lease: Lease, ...args: unknown[]) => unknown} job
+   * @returns {(...args: unknown[]) => Promise<unknown>}
+   */
+  primaryOnly(job) {
+    // The body of a generator would run after the call has returned, without the lease.
+    check(typeof job === 'function' && !/Generator/.test(job.constructor.name), 'the job', 'a function, and no generator', job);
+    return async (...args) => {
+      if (!this.#started && !this.#warnedOfSkips) {
+        this.#warnedOfSkips = true;
+        this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
+      }
+      if (!this.#running || this.#running.lease.mustStop()) return SKIPPED;
+      const { lease, grant } = this.#running;
+      grant.calls++;
+      try {
+        return await this.#callersLease.run(lease, job, lease, ...args);
+      } catch (error) {
+        if (lease.mustStop() && isAbort(error)) return STOPPED;
+        this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
+        throw error;
+      } finally {
+        this.#machine.callEnded(this.#clock(), grant);
+        this.#wake();
+      }
+    };
   }
 
   /** @returns {Promise<void>} */
@@ -197,7 +251,8 @@ class Member {
     this.#leaving = true;
     this.#machine.leave(this.#clock());
     this.#wake();
-    if (currentLease.getStore() === this.#running) return Promise.resolve(); // the work must not wait for itself
+    // The work must not wait for itself.
+    if (this.#running && this.#callersLease.getStore() === this.#running.lease) return Promise.resolve();
     if (this.#usesRun) return this.#ended;
     return Promise.race([this.#ended, sleep(LOOP_PATIENCE, undefined, { ref: false })]);
   }
@@ -268,15 +323,14 @@ class Member {
 
   /**
    * @param {Grant} grant
-   * @param {AbortController} stop
+   * @param {AbortSignal} signal
    * @returns {Lease}
    */
-  #lease(grant, stop) {
-    const mustStop = () => grant.mustStop(this.#clock());
+  #lease(grant, signal) {
     return {
       epoch: grant.epoch,
-      signal: exact(stop, mustStop),
-      mustStop,
+      signal,
+      mustStop: () => grant.mustStop(this.#clock()),
       stopReason: () => grant.stopReason(this.#clock()),
       progress: () => grant.progress(this.#clock()),
       signedToken: () => (!grant.stopped && this.#clock() < grant.end && grant.signedToken) || undefined,
@@ -294,20 +348,22 @@ class Member {
    * Aborts the signal when the work must stop, and applies the deadlines until it has and its writes have ended.
    *
    * @param {Grant} grant
-   * @param {AbortController} stop
+   * @param {() => void} refreshSignal
    */
-  async #guard(grant, stop) {
+  async #guard(grant, refreshSignal) {
     const lasts = () => !grant.stopped || grant === this.#grant;
     while (lasts()) {
       const now = this.#clock();
-      if (grant.mustStop(now)) stop.abort();
+      refreshSignal();
       this.#machine.expire(now);
       if (this.#call && !this.#machine.inFlight) this.#wake();
       this.#notify();
       const deadlines = [grant.end, grant.stalls].filter((deadline) => deadline > now);
       if (lasts()) await this.#pause(Math.min(...deadlines) - now);
     }
-    stop.abort();
+    refreshSignal();
+    const block = grant.stopReason(this.#clock()) === 'LEASE_ENDED' && this.#eventLoop.blockSince(grant.end);
+    if (block) this.#logger.warn(`${this.#name}: the lease of epoch ${grant.epoch} wasn't renewed: ${block}`);
   }
 
   /**
@@ -350,6 +406,7 @@ class Member {
   }
 
   async #checkIn() {
+    this.#eventLoop.start();
     while (!this.#machine.over) {
       const now = this.#clock();
       const request = /** @type {{ body: Record<string, unknown>, timeout: number } | null} */ (this.#machine.nextRequest(now));
@@ -358,7 +415,8 @@ class Member {
         continue;
       }
       const call = this.#call = new AbortController();
-      const timeout = setTimeout(() => call.abort(new Error('no response in time')), request.timeout);
+      const timeOut = () => call.abort(new Error(this.#eventLoop.blockSince(now + request.timeout) || 'no response in time'));
+      const timeout = setTimeout(timeOut, request.timeout);
       const sent = this.#standalone?.(request) ?? send(request, this.#files, call.signal, this.#connection);
       const answer = await sent.catch((/** @type {unknown} */ error) => {
         this.#machine.failed(this.#clock(), request, call.signal.reason ?? error);
@@ -369,28 +427,15 @@ class Member {
       if (this.#machine.registered && this.#machine.supersedes.splice(0).length) this.#state?.forgetEarlierRuns();
       this.#wake();
     }
+    this.#eventLoop.stop();
     this.#connection.close();
   }
 }
 
-/**
- * Returns the signal, which also reads the lease clock when it is asked. After the event loop was blocked or the
- * process suspended, work often continues before the signal is aborted.
- *
- * @param {AbortController} stop
- * @param {() => boolean} mustStop
- * @returns {AbortSignal}
- */
-function exact(stop, mustStop) {
-  const { signal } = stop;
-  const aborted = () => {
-    if (mustStop()) stop.abort();
-    return Reflect.get(AbortSignal.prototype, 'aborted', signal);
-  };
-  return Object.defineProperties(signal, {
-    aborted: { get: aborted },
-    throwIfAborted: { value: () => aborted() && AbortSignal.prototype.throwIfAborted.call(signal) },
-  });
-}
+/** @type {(lease: Lease) => Promise<unknown>} the work of a member that has only functions with primaryOnly */
+const hold = async ({ signal }) => signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve));
 
-module.exports = { Member, RejectedError, SupersededError };
+/** @type {(error: unknown) => boolean} */
+const isAbort = (error) => /** @type {Error | undefined} */ (error)?.name === 'AbortError';
+
+module.exports = { Member, RejectedError, SKIPPED, STOPPED, SupersededError };

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CheckpointError, Member, RejectedError, SupersededError } from 'coordinator-client';
+import { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError } from 'coordinator-client';
 import { leaseClock } from '../lib/clock.js';
 
 /** @import { Lease, MemberOptions, Primary } from 'coordinator-client' */
@@ -47,7 +47,7 @@ function start(t, pool, instance, options, work = idle) {
 }
 
 test('require and import give the same classes', () => {
-  const classes = { CheckpointError, Member, RejectedError, SupersededError };
+  const classes = { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError };
   assert.deepEqual(createRequire(import.meta.url)('coordinator-client'), classes);
 });
 

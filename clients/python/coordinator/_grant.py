@@ -1,5 +1,4 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
-import math
 from typing import Literal, Optional
 
 from ._checkpoints import CheckpointQueue, Checkpoints
@@ -49,13 +48,5 @@ class Grant:
         return self.stop_reason(now) is not None
 
     def progress(self, now: float) -> None:
-        if now < self.stalls < math.inf:
-            self.stalls = now + self._progress_deadline
-
-    def suspend_deadline(self, now: float) -> None:
-        """Nothing runs, so no progress is expected."""
         if now < self.stalls:
-            self.stalls = math.inf
-
-    def resume_deadline(self, now: float) -> None:
-        self.stalls = min(self.stalls, now + self._progress_deadline)
+            self.stalls = now + self._progress_deadline

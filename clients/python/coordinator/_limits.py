@@ -53,9 +53,17 @@ def spread_priority(pool: str, instance: str, priority: int) -> int:
     return priority * 1000 - int.from_bytes(digest[:4], "big") % 1000
 
 
+def text_of(value: object) -> str:
+    """Returns str(value), also for an object whose __str__ fails."""
+    try:
+        return str(value)
+    except Exception:
+        return f"unprintable {type(value).__name__}"
+
+
 def shortened(reason: str) -> str:
     """Returns a reason that a node accepts. It often is the text of an exception, so it is never refused."""
-    line = " ".join(str(reason).split())
+    line = " ".join(text_of(reason).split())
     printable = "".join(character if character.isprintable() else "?" for character in line[:MAX_TEXT])
     return printable.encode("utf-16-le")[: 2 * MAX_TEXT].decode("utf-16-le", "ignore")
 

@@ -5,9 +5,9 @@ import math
 import os
 import random
 import threading
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from numbers import Real
-from typing import Any, Awaitable, Callable, Dict, Iterator, List, Mapping, Optional, Sequence, Union
+from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Mapping, Optional, Sequence, Union
 
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
@@ -15,8 +15,11 @@ from ._clock import LeaseClock
 from ._endpoints import endpoints
 from ._grant import Grant, StopReason
 from ._http import Transport
-from ._limits import check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority
+from ._limits import (
+    check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority, text_of
+)
 from ._log import LOG, Log
+from ._primary_only import primary_only
 from ._process import ProcessWatch, process_identity, this_process
 from ._standalone import StandaloneNode
 from ._state_directory import StateDirectory
@@ -188,6 +191,9 @@ class Member:
         self._worker: Optional[threading.Thread] = None  # that runs the body of the loop
         self._task: "Optional[asyncio.Future[Any]]" = None  # the work of run()
         self._working: Optional[Grant] = None  # whose work has begun last
+        self._callers: List[threading.Thread] = []  # one entry for each running call of a function with primary_only
+        self._takes_leases = False  # whether start(), run() or the loop has begun
+        self._warned_of_skips = False
         self._listeners: List[Callable[[Optional[Primary]], Any]] = []
         self._ended = False  # whether the check-ins have ended
 
@@ -234,6 +240,7 @@ class Member:
         self._leave(math.inf)
 
     def __iter__(self) -> Iterator[Lease]:
+        self._takes_leases = True
         while True:
             if self._process != this_process():
                 raise RuntimeError("a member works only in its `with` block, and only in the process that entered it")
@@ -252,21 +259,62 @@ class Member:
             finally:
                 self._stopped(lease._grant, pause=pause)
 
-    def start(self, work: Callable[[Lease], Any]) -> "Member":
+    def start(self, work: Optional[Callable[[Lease], Any]] = None) -> "Member":
         """For servers that own the main thread, without a `with` block: runs `work(lease)` in a thread of its own while
         this instance is primary. Work that fails is logged, and runs again after a rest or on another instance.
 
+        Without `work`, the instance only holds the lease for functions with primary_only.
+
         The instance leaves at close(), or when the process ends normally.
         """
+        if work is None:
+            self._check_without_work()
+            work = _hold
         if not callable(work) or inspect.iscoroutinefunction(work) or inspect.isgeneratorfunction(work):
             raise TypeError("start() needs a plain function, was %r; for a coroutine, use `await member.run(work)`" % (work,))
         self.__enter__()
+        self._takes_leases = True
         self._start_thread("work-", self._work, work)
         return self
 
+    def primary_only(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        """Decorator for the jobs of a scheduler. On the primary, a call runs `function(lease, ...)` and holds the lease
+        until it has returned: a handover or a shutdown waits. Elsewhere, it returns SKIPPED. Call start() or run() too.
+
+        A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
+        the caller, and doesn't affect the lease.
+        """
+        return primary_only(self, function)
+
+    def _check_without_work(self) -> None:
+        if self._progress_deadline < math.inf:
+            raise ValueError("a member without work must not set progress_deadline: nothing reports progress between calls")
+
+    @contextmanager
+    def _call(self) -> Iterator[Optional[Lease]]:
+        """Holds the lease for one call of a function with primary_only. Yields None if the call must be skipped."""
+        thread, grant = threading.current_thread(), None
+        if self._process == this_process() and self._takes_leases:
+            with self._lock:
+                if self._working and not self._working.must_stop(self._clock()):
+                    grant = self._working
+                    grant.calls += 1
+                    self._callers.append(thread)
+        elif not self._warned_of_skips:
+            self._warned_of_skips = True
+            LOG.warning("%s: skips all functions with primary_only until this process calls start() or run()", self._name)
+        try:
+            yield grant and Lease(self, grant)
+        finally:
+            if grant and self._process == this_process():
+                with self._lock:
+                    self._callers.remove(thread)
+                    self._machine.call_ended(self._clock(), grant)
+                    self._wake()
+
     def close(self) -> None:
-        """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in the thread of the work."""
-        if self._process == this_process() and self._worker is threading.current_thread():
+        """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in a thread that runs work."""
+        if self._process == this_process() and threading.current_thread() in (self._worker, *self._callers):
             with self._lock:
                 self._machine.leave(self._clock())
                 self._wake()
@@ -313,6 +361,13 @@ class Member:
                 if self._process:
                     self._machine.update(self._clock(), **attributes)
                     self._wake()
+
+    def lease(self, epoch: int) -> Lease:
+        """The lease of the work that has received this epoch, for coroutines. Its wait() and write_checkpoints() block."""
+        grant = self._working
+        if not grant or grant.epoch != epoch:
+            raise ValueError("epoch %r is not that of the latest work of %s" % (epoch, self._name))
+        return Lease(self, grant)
 
     def progress(self) -> None:
         """Lease.progress(), for coroutines, which receive only the epoch."""
@@ -385,12 +440,13 @@ class Member:
                 grant = self._running_grant()
                 # At the exit, a loop that has stopped may have left the work unfinished, with its threads and processes.
                 abandoned = self._task is not None and not self._task.done() and self._worker is threading.current_thread()
-                if grant and not abandoned and not self._works_elsewhere():  # its work has not begun, or has just ended
-                    self._stopped(grant)
-                elif grant and (abandoned or self._clock() >= gives_up):
+                abandoned = abandoned or threading.current_thread() in self._callers
+                if grant and not grant.returned and not abandoned and not self._works_elsewhere():
+                    self._stopped(grant)  # its work has not begun, or has just ended
+                elif (grant or self._callers) and (abandoned or self._clock() >= gives_up):
                     self._log.warning("%s: the work has not stopped; its lease will expire", self._name)
                     return
-                if self._ended:
+                if self._ended and not self._callers:
                     break
             self._changes.wait(seen, _CHECK)
         atexit.unregister(self._leave)
@@ -443,15 +499,21 @@ class Member:
         worker = self._worker
         return worker is not None and worker is not threading.current_thread() and worker.is_alive()
 
-    async def run(self, work: Callable[[int], Awaitable[Any]], *, retry: bool = False) -> None:
+    async def run(self, work: Optional[Callable[[int], Awaitable[Any]]] = None, *, retry: bool = False) -> None:
         """For asyncio, without a `with` block: runs `work(epoch)` while this instance is primary, and cancels it when it
         must stop. It has ten seconds to clean up, or one after the end of the lease. Then it is cancelled again until it
         ends.
 
         Ends only by an exception: that of the work, Superseded, or CancelledError if this task is cancelled. With
         `retry`, work that fails is logged instead, and runs again after a rest or on another instance.
+
+        Without `work`, the instance only holds the lease for functions with primary_only.
         """
+        if work is None:
+            self._check_without_work()
+            work = _hold_async
         self.__enter__()
+        self._takes_leases = True
         try:
             while True:
                 seen = self._changes.count
@@ -462,15 +524,19 @@ class Member:
                     await self._changes.wait_async(seen, _CHECK)
                     continue
                 task = self._task = _WorkTask(_call(work, lease.epoch))
+                stray = None
                 try:
-                    while not task.done() and not lease.must_stop():
-                        await asyncio.wait({task}, timeout=_POLL)
+                    await _until_stop(task, lease)
+                    if task.cancelled():
+                        stray = asyncio.CancelledError("the work, or something that it awaited, was cancelled by other code")
                 finally:
                     try:
+                        if not task.done():
+                            lease._grant.ask_to_stop(self._clock(), "CLOSED")
                         await self._cancel(task, lease._grant)
                     finally:
                         error = task.exception() if task.done() and not task.cancelled() else None
-                        self._stopped(lease._grant, error)
+                        self._stopped(lease._grant, error or stray)
                 if error and not (retry and isinstance(error, Exception)):
                     self._log.warning("%s: leaves the pool because its work has failed", self._name)
                     raise error
@@ -484,10 +550,17 @@ class Member:
             while leave.is_alive():
                 await asyncio.sleep(_POLL)
 
+    async def _supervise(self, call: Coroutine[Any, Any, Any], lease: Lease) -> "asyncio.Future[Any]":
+        """Runs a coroutine with primary_only, cancels it when it must stop, and returns its task when that has ended."""
+        task = _WorkTask(call)
+        try:
+            await _until_stop(task, lease)
+        finally:
+            await self._cancel(task, lease._grant)
+        return task
+
     async def _cancel(self, task: "asyncio.Future[Any]", grant: Grant) -> None:
         """Returns only when the task has ended, also if this one is cancelled meanwhile."""
-        if not task.done():
-            grant.ask_to_stop(self._clock(), "CLOSED")
         task.cancel()
         started = self._clock()
         cancelled = None
@@ -509,10 +582,10 @@ class Member:
             if self._machine.over == "rejected":
                 raise Rejected(self._machine.failure)
             grant = self._running_grant()
-            if grant and grant.must_stop(self._clock()):
+            if grant and not grant.returned and grant.must_stop(self._clock()):
                 self._stopped(grant)
                 return None
-            if not grant:
+            if not grant or grant.returned or self._callers:  # calls of an earlier epoch end first
                 return None
             self._worker, self._working = threading.current_thread(), grant
             return Lease(self, grant)
@@ -584,10 +657,23 @@ class _WorkTask(asyncio.Task):  # type: ignore[type-arg]
         return self.get_loop().is_running() and super().cancel(*args, **options)
 
 
+async def _until_stop(task: "asyncio.Future[Any]", lease: Lease) -> None:
+    while not task.done() and not lease.must_stop():
+        await asyncio.wait({task}, timeout=_POLL)
+
+
+def _hold(lease: Lease) -> None:
+    lease.wait(math.inf)
+
+
+async def _hold_async(_: int) -> None:
+    await asyncio.Event().wait()
+
+
 async def _call(work: Callable[[int], Awaitable[Any]], epoch: int) -> None:
     """Work that fails before its first `await` fails in its task too."""
     await work(epoch)
 
 
 def _describe(error: BaseException) -> str:
-    return "%s: %s" % (type(error).__name__, error)
+    return "%s: %s" % (type(error).__name__, text_of(error))

@@ -1,0 +1,102 @@
+// Functions that run only on the primary, and how work learns why it must stop.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Member, SKIPPED, STOPPED } from 'coordinator-client';
+import { EventLoopWatch } from '../lib/event-loop.js';
+
+/** @param {() => unknown} condition */
+async function until(condition) {
+  for (const ends = performance.now() + 30_000; !(await condition()); await sleep(10)) {
+    assert(performance.now() < ends, `not in time: ${condition}`);
+  }
+}
+
+/** @param {import('node:test').TestContext} t */
+function standalone(t) {
+  /** @type {unknown[]} */
+  const lines = [];
+  const write = (/** @type {unknown} */ line) => lines.push(line);
+  const member = new Member('billing', 'a', { standalone: true, logger: { info: write, warn: write } });
+  t.after(() => member.leave());
+  const epoch = member.primaryOnly((lease) => lease.epoch);
+  const start = () => {
+    member.run();
+    return until(async () => (await epoch()) === 1);
+  };
+  return { member, epoch, start, logs: (/** @type {string} */ text) => until(() => lines.join('\n').includes(text)) };
+}
+
+test('a call runs only on the primary', async (t) => {
+  const { member, epoch, start, logs } = standalone(t);
+  assert.equal(await epoch(), SKIPPED);
+  await logs('until run() is called');
+  await start();
+  const parse = member.primaryOnly((_, /** @type {string} */ text) => JSON.parse(text));
+  assert.equal(await parse('7'), 7);
+  await assert.rejects(parse('{'), SyntaxError);
+  await logs('a job of epoch 1 has failed: SyntaxError');
+  assert.equal(await epoch(), 1);
+  member.unelectable(Object.create(null));
+  assert.deepEqual([await epoch(), member.status.unelectableReason], [SKIPPED, 'unprintable object']);
+});
+
+test('a shutdown waits for a call, and keeps its checkpoint', async (t) => {
+  const { member, epoch, start, logs } = standalone(t);
+  await start();
+  let mayEnd = false, left = false;
+  const call = member.primaryOnly(async (lease) => {
+    await until(() => mayEnd);
+    await lease.writeCheckpoints({ offset: '7' });
+    assert.deepEqual([lease.signal.reason.name, lease.signal.reason.stopReason], ['AbortError', 'CLOSED']);
+    lease.signal.throwIfAborted();
+  })();
+  const leaves = member.leave().then(() => (left = true));
+  await logs('the work of epoch 1 has stopped');
+  assert.deepEqual([member.status.role, left, await epoch()], ['DRAINING', false, SKIPPED]);
+  mayEnd = true;
+  assert.equal(await call, STOPPED);
+  await leaves;
+  assert.equal(member.status.role, 'CLOSED');
+});
+
+test('a call can await leave()', async (t) => {
+  const { member, start } = standalone(t);
+  await start();
+  await member.primaryOnly(() => member.leave())();
+  await until(() => member.status.role === 'CLOSED');
+});
+
+test('leave() waits for the body of a loop, but not in it', async (t) => {
+  const { member } = standalone(t);
+  /** @type {string[]} */
+  const events = [];
+  const loop = (async () => {
+    for await (const lease of member) {
+      events.push('began');
+      await until(() => lease.mustStop());
+      events.push(await Promise.race([member.leave().then(() => 'did not wait'), sleep(0, 'waited')]));
+    }
+  })();
+  await until(() => events.length);
+  await member.leave();
+  assert.deepEqual(events, ['began', 'did not wait']);
+  await loop;
+});
+
+test('mistakes with primaryOnly fail at once', async (t) => {
+  const { member } = standalone(t);
+  assert.throws(() => member.primaryOnly(/** @type {never} */ (undefined)), /the job must be a function/);
+  assert.throws(() => member.primaryOnly(function* job() { yield; }), /no generator/);
+  await assert.rejects(new Member('p', 'a', { standalone: true, progressDeadlineMs: 1 }).run(), /without work/);
+});
+
+test('a block of the event loop explains only what it has delayed', () => {
+  let now = 0;
+  const watch = new EventLoopWatch(() => now);
+  now = 300;
+  assert.equal(watch.blockSince(0), '');
+  now = 4_300;
+  assert.match(watch.blockSince(2_000), /event loop was blocked.* 4\.0 s/);
+  assert.equal(watch.blockSince(4_300), '');
+});

@@ -1,0 +1,59 @@
+"""The decorator `Member.primary_only`, for the jobs of a scheduler."""
+import enum
+import functools
+import inspect
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Callable
+
+if TYPE_CHECKING:
+    from ._member import Member
+
+
+class NoResult(enum.Enum):
+    """What a function with `primary_only` returns instead of its own result. Both values are false."""
+
+    SKIPPED = "this instance is not primary, so the function did not run"
+    STOPPED = "the coroutine was cancelled, because this instance had to stop"
+
+    def __bool__(self) -> bool:
+        return False
+
+
+SKIPPED, STOPPED = NoResult.SKIPPED, NoResult.STOPPED
+
+
+def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[..., Any]:
+    # The body of a generator would run after the call has returned, without the lease.
+    if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        raise TypeError(f"primary_only needs a function or a coroutine function, was {function!r}")
+
+    def call(*args: Any, **options: Any) -> Any:
+        with member._call() as lease:
+            result = SKIPPED if lease is None else function(lease, *args, **options)
+            if inspect.iscoroutine(result):
+                result.close()
+                raise TypeError(f"{function!r} returns a coroutine; for primary_only, declare it with `async def`")
+            return result
+
+    async def call_async(*args: Any, **options: Any) -> Any:
+        with member._call() as lease:
+            if lease is None:
+                return SKIPPED
+            task = await member._supervise(function(lease, *args, **options), lease)
+            return STOPPED if task.cancelled() and lease.must_stop() else task.result()
+
+    wrapper: Any = functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call)
+    with suppress(ValueError):  # some built-in functions have no signature
+        wrapper.__signature__ = _without_lease(function)  # schedulers check their arguments against it
+    return wrapper  # type: ignore[no-any-return]
+
+
+def _without_lease(function: Callable[..., Any]) -> inspect.Signature:
+    signature = inspect.signature(function)
+    parameters = list(signature.parameters.values())
+    first = parameters[0] if parameters else None
+    if first is None or first.kind in (first.KEYWORD_ONLY, first.VAR_KEYWORD):
+        raise TypeError(f"primary_only passes the lease as the first argument, but {function!r} has no parameter for it")
+    if first.name in ("self", "cls"):
+        raise TypeError("primary_only passes the lease as the first argument; wrap a bound method: primary_only(self.job)")
+    return signature if first.kind == first.VAR_POSITIONAL else signature.replace(parameters=parameters[1:])
