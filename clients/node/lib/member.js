@@ -130,7 +130,7 @@ class Member {
     leases.next = () => callersLease.run(null, async () => {
       const result = await next();
       return result.done ? result : {
-        done: false,
+        done: /** @type {false} */ (false),
         // The loop reads this just before its body, and in the body's context. So leave() can tell who calls it.
         get value() {
           callersLease.enterWith(result.value);
