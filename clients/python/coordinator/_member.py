@@ -176,7 +176,7 @@ class Member:
             check_resource(signed_tokens_for)
             self._attributes["fencingAudience"] = signed_tokens_for
         if progress_deadline is not None and not (isinstance(progress_deadline, Real) and progress_deadline > 0):
-            raise ValueError("progress_deadline must be above 0 seconds, was %r" % progress_deadline)
+            raise ValueError("progress_deadline must be a number of seconds above 0, was %r" % (progress_deadline,))
         if not isinstance(standalone, bool):  # the text "false" would make every instance primary
             raise ValueError("standalone must be True or False, was %r" % (standalone,))
         self._progress_deadline = progress_deadline or math.inf

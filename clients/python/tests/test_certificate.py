@@ -15,7 +15,8 @@ class ChainTest(unittest.TestCase):
     def load(self, *names: str) -> None:
         with tempfile.TemporaryDirectory() as folder:
             for name in ("own", "other"):
-                options = f"-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -keyout {name}.key -out {name}"
+                key = f"-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout {name}.key"
+                options = f"{key} -subj /CN={name} -out {name}"
                 subprocess.run(["openssl", "req", "-x509", *options.split()], cwd=folder, check=True, capture_output=True)
             chain = Path(folder, "chain")
             chain.write_text("".join(Path(folder, name).read_text() for name in names))
