@@ -585,9 +585,10 @@
                   <excludes>
                     <exclude>dev.coordinator.*.internal</exclude>
                     <exclude>dev.coordinator.*.shaded</exclude>
-                    <!-- Public in 1.0.0 only as members of an interface that applications can't see. -->
+                    <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
                     <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
                     <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
+                    <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
                   </excludes>
                   <onlyModified>true</onlyModified>
                   <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
