@@ -38,7 +38,8 @@ async function setUp(t) {
   const stops = [];
   t.after(async () => {
     await Promise.all(stops.map((stop) => stop()));
-    agent.close().closeAllConnections();
+    agent.close();
+    agent.closeAllConnections();
     rmSync(root, { recursive: true });
   });
   return {
