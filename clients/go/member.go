@@ -47,6 +47,8 @@ type Member struct {
 	ProgressDeadline time.Duration
 	// Retry keeps the instance in the pool when its work fails. The work runs again after a rest, or on another instance.
 	Retry bool
+	// ReturnStopErrors makes Run return every error of the work's last stop, and context.DeadlineExceeded after a timeout.
+	ReturnStopErrors bool
 	// LeaseTTL is the lease that the application wants for its pool, from 1 s to 3 h. An operator's settings win.
 	LeaseTTL time.Duration
 	// Spread makes each pool prefer another instance, so that primaries spread. A higher Priority, from -999 to 999, still wins.
@@ -106,6 +108,9 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	if err := m.validate(); err != nil {
 		return nil, err
 	}
+	if work == nil && m.ProgressDeadline != 0 {
+		return nil, invalid("ProgressDeadline", "0 for a member without work, which can't report progress", m.ProgressDeadline)
+	}
 	m.Labels = copied(m.Labels)
 	var random [8]byte
 	if _, err := rand.Read(random[:]); err != nil {
@@ -154,6 +159,7 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	}
 	go func() {
 		membership.err = r.loop(ctx, work)
+		continuePanic(membership.err)
 		close(ended)
 		<-unlocked
 		r.transport.close()
@@ -204,7 +210,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		switch held := r.machine.grant; {
 		case working != nil:
 			if working.grant.mustStop(now) {
-				working.cancel()
+				working.cancel(working.grant.stopCause(now))
 			}
 		case r.machine.over != "":
 			hangUp()
@@ -214,26 +220,19 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			if r.machine.over == "rejected" {
 				failure = fmt.Errorf("%w: %s", ErrRejected, r.machine.failure)
 			}
+			if failure == nil && r.member.ReturnStopErrors && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				failure = ctx.Err()
+			}
 			return failure
 		case held != nil && held.stopped: // waits for its writes
 		case held != nil && held.mustStop(now):
 			r.machine.stopped(now, held) // has ended before its work began
 			continue
 		case held != nil:
-			inner, cancel := context.WithCancel(ctx)
+			inner, cancel := withCancelCause(ctx)
 			working = &leaseContext{inner, cancel, r, held}
 			r.jobLease = working
-			go func(ctx *leaseContext) {
-				err := errors.New("the work has ended its goroutine") // by runtime.Goexit, as t.FailNow does
-				defer func() { stopped <- err }()
-				returned := make(chan struct{})
-				go func() { // Its own goroutine, so that a panic ends the process without waiting for jobs.
-					defer close(returned)
-					err = work(ctx, ctx.grant.epoch)
-				}()
-				<-returned
-				r.awaitJobs(ctx)
-			}(working)
+			go func(lease *leaseContext) { stopped <- r.perform(work, lease) }(working)
 		}
 
 		signal(r.changed)
@@ -264,14 +263,16 @@ func (r *run) loop(ctx context.Context, work Work) error {
 				r.machine.leave(now)
 			}
 			hasFailed := false
-			if asked := working.grant.mustStop(now); asked && (errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err())) {
+			_, hasPanicked := err.(*workPanic)
+			if asked := working.grant.mustStop(now); asked && isOnlyCancellation(ctx, err) {
 				err = nil
-			} else if err != nil && !asked && !r.member.Retry {
+			} else if hasPanicked || err != nil && !asked && !r.member.Retry {
 				failure, leave, hasFailed = err, nil, true
 			} else if r.machine.leaving && errors.As(err, new(*CheckpointError)) { // the last checkpoint is lost
 				failure = err
+			} else if ctx.Err() != nil && r.member.ReturnStopErrors {
+				failure = err
 			}
-			working.cancel()
 			r.machine.workEnded(now, working.grant, err)
 			r.machine.stopped(now, working.grant)
 			if hasFailed {
@@ -304,7 +305,7 @@ func (r *run) pause(now time.Duration) time.Duration {
 // leaseContext is done when the work must stop.
 type leaseContext struct {
 	context.Context
-	cancel context.CancelFunc
+	cancel func(cause error)
 	run    *run
 	grant  *grant
 }
@@ -312,10 +313,11 @@ type leaseContext struct {
 // Err reads the lease clock, because after a suspension Done may be up to a second late.
 func (c *leaseContext) Err() error {
 	c.run.mutex.Lock()
-	ended := c.grant.mustStop(c.run.clock.now())
+	now := c.run.clock.now()
+	ended, cause := c.grant.mustStop(now), c.grant.stopCause(now)
 	c.run.mutex.Unlock()
 	if ended {
-		c.cancel()
+		c.cancel(cause)
 	}
 	return c.Context.Err()
 }

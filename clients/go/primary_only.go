@@ -49,8 +49,9 @@ func (r *run) beginJob() *leaseContext {
 func (r *run) awaitJobs(lease *leaseContext) {
 	r.mutex.Lock()
 	r.jobLease = nil
+	cause := lease.grant.stopCause(r.clock.now())
 	r.mutex.Unlock()
-	lease.cancel()
+	lease.cancel(cause)
 	lease.grant.jobs.Wait()
 }
 

@@ -38,6 +38,21 @@ func (g *grant) stopReason(now time.Duration) string {
 	return ""
 }
 
+// stopCause is the result of context.Cause when the client has ended the context of the work.
+type stopCause string
+
+func (c stopCause) Error() string { return "the work must stop: " + string(c) }
+
+// Unwrap keeps errors.Is(err, context.Canceled) true for libraries that return the cause, as net/http does.
+func (c stopCause) Unwrap() error { return context.Canceled }
+
+func (g *grant) stopCause(now time.Duration) stopCause {
+	if reason := g.stopReason(now); reason != "" {
+		return stopCause(reason)
+	}
+	return "RELEASED" // The work has returned, and jobs still run.
+}
+
 // askToStop keeps the first reason.
 func (g *grant) askToStop(now time.Duration, reason string) {
 	if g.reason = g.stopReason(now); g.reason == "" {
