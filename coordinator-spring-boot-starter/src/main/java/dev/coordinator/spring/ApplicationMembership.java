@@ -34,7 +34,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
 
     private final Supplier<Member> member;
-    private final BiFunction<Member, PrimaryListener, Membership> pool;
+    private final Optional<BiFunction<Member, PrimaryListener, Membership>> pool;
     private final Duration stopTimeout;
     private final ObjectProvider<PrimaryLifecycle> beans;
     private final ApplicationEventPublisher events;
@@ -49,15 +49,16 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     private volatile Optional<Epoch> latest = Optional.empty();
     private volatile Optional<Thread> starting = Optional.empty();
     private volatile Optional<Thread> keepAlive = Optional.empty();
+    private volatile Optional<StandaloneClient> standalone = Optional.empty();
     private Optional<Membership> joined = Optional.empty();
 
     /**
      * @param member called when the application has started, because only then the port of its web server is known
-     * @param pool joins the pool
+     * @param pool joins the pool; empty with {@code coordinator.enabled=false}
      */
     ApplicationMembership(
             Supplier<Member> member,
-            BiFunction<Member, PrimaryListener, Membership> pool,
+            Optional<BiFunction<Member, PrimaryListener, Membership>> pool,
             Duration stopTimeout,
             ObjectProvider<PrimaryLifecycle> beans,
             ApplicationEventPublisher events,
@@ -105,15 +106,18 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     public void start() {
         Membership membership;
         synchronized (this) { // Callbacks wait until the membership is known.
-            membership = pool.apply(member.get(), this);
-            electability = new Electability(() -> Optional.of(membership), time);
+            Member self = member.get();
+            standalone = isLocal() ? Optional.of(new StandaloneClient(time)) : Optional.empty();
+            membership = pool.orElseGet(() -> standalone.orElseThrow()::join).apply(self, this);
+            // Without a cluster, no other instance could take over from one that is unelectable.
+            electability = new Electability(() -> isLocal() ? Optional.empty() : Optional.of(membership), time);
             joined = Optional.of(membership);
         }
         if (beans.stream().findAny().isPresent()) {
             keepProcessAlive();
         }
-        if (membership instanceof LocalMembership local) {
-            local.grant();
+        if (isLocal()) {
+            onPrimary(standalone.orElseThrow().awaitFirstGrant());
         } else {
             Member self = membership.member();
             LOG.info("joining the pool " + self.pool() + " as " + self.instanceId());
@@ -143,7 +147,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     @Override
     public void stop() {
         joined().ifPresent(membership -> {
-            runs.close(membership::close);
+            runs.close(() -> standalone.ifPresentOrElse(StandaloneClient::close, membership::close));
             // The client logs the end of the lease, but Java's own logging is off while the process ends.
             LOG.info("left the pool " + membership.member().pool());
         });
@@ -222,7 +226,9 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
         String consequence = isLocal() ? "but stays primary, because coordinator.enabled=false" : "releasing the lease";
         LOG.error("epoch=" + epoch + " the application can't start as primary, " + consequence, failure);
-        joined().ifPresent(membership -> membership.releaseAfterFailure(epoch, failure));
+        if (!isLocal()) {
+            joined().ifPresent(membership -> membership.releaseAfterFailure(epoch, failure));
+        }
     }
 
     /** Returns when everything has stopped. Then the client releases the lease. */
@@ -306,8 +312,9 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
     }
 
-    private boolean isLocal() {
-        return joined().filter(LocalMembership.class::isInstance).isPresent();
+    /** Whether {@code coordinator.enabled} is false. */
+    boolean isLocal() {
+        return pool.isEmpty();
     }
 
     private boolean mayStart(Epoch epoch) {

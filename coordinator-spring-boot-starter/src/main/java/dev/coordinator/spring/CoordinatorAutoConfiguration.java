@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryTask;
 import dev.coordinator.time.Time;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,9 +45,7 @@ public class CoordinatorAutoConfiguration {
         Time time = timeOf(factory);
         return new ApplicationMembership(
                 () -> ClientSettings.member(properties, environment),
-                properties.enabled()
-                        ? coordinator.getObject()::join
-                        : (member, listener) -> new LocalMembership(member, listener, time),
+                properties.enabled() ? Optional.of(coordinator.getObject()::join) : Optional.empty(),
                 properties.stopTimeout(),
                 beans,
                 events,
@@ -61,7 +60,15 @@ public class CoordinatorAutoConfiguration {
                     .joined()
                     .orElseThrow(() -> new IllegalStateException("the application joins its pool when it has started;"
                             + " use the membership after that, such as in an ApplicationRunner"));
-            switch (call.getMethod().getName()) {
+            String method = call.getMethod().getName();
+            // Without a cluster, no other instance could take over.
+            if (application.isLocal() && method.startsWith("release")) {
+                return null;
+            }
+            if (application.isLocal() && method.equals("whilePrimaryThenHandOver")) {
+                return joined.whilePrimary((PrimaryTask) Objects.requireNonNull(call.getArguments()[0]));
+            }
+            switch (method) {
                 case "unelectable" ->
                     application.electability().declare(Optional.of(Objects.toString(call.getArguments()[0], "")));
                 case "electable" -> application.electability().declare(Optional.empty());

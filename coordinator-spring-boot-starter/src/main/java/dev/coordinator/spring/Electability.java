@@ -54,9 +54,7 @@ final class Electability {
 
     /** Waits for the release, because the client keeps the lease of an instance that is electable again before it. */
     private synchronized void endOverrun() {
-        if (joined.get()
-                .filter(membership -> membership.isPrimary() && !(membership instanceof LocalMembership))
-                .isPresent()) {
+        if (joined.get().filter(Membership::isPrimary).isPresent()) {
             Future<?> unused = time.schedule(REST, this::endOverrun);
         } else if (--overruns == 0) {
             overrun = Optional.empty();

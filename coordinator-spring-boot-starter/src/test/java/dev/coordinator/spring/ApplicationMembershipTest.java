@@ -46,8 +46,8 @@ final class ApplicationMembershipTest {
     private final GenericApplicationContext context = new GenericApplicationContext();
     private final ApplicationMembership application = new ApplicationMembership(
             () -> Member.of("billing", "billing-1"),
-            (member, listener) -> ProxyFactory.getProxy(Membership.class, (MethodInterceptor)
-                    call -> answer(call.getMethod().getName())),
+            Optional.of((member, listener) -> ProxyFactory.getProxy(Membership.class, (MethodInterceptor)
+                    call -> answer(call.getMethod().getName()))),
             Duration.ofHours(1),
             context.getDefaultListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
             context,

@@ -40,6 +40,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextStoppedEvent;
 import org.springframework.http.ResponseEntity;
+import org.springframework.integration.annotation.ServiceActivator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -84,6 +85,7 @@ final class GuardTest {
         "ContextAware, to inject a dependency",
         "Suspending, a suspend function",
         "CircularListener, circular reference",
+        "MessageHandler, would discard the messages",
         "EpochFromRequest, Inject CurrentEpoch",
         "AsyncRequest, would confirm requests",
         "StartListener, no instance is primary yet",
@@ -326,6 +328,12 @@ final class GuardTest {
         @PrimaryOnly
         @Override
         public void onApplicationEvent(ContextStoppedEvent event) {}
+    }
+
+    static class MessageHandler {
+        @ServiceActivator
+        @PrimaryOnly
+        void handle(String message) {}
     }
 
     static class EpochFromRequest {

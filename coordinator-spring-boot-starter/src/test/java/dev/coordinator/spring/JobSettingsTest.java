@@ -104,7 +104,7 @@ final class JobSettingsTest {
             Reports reports = context.getBean(Reports.class);
             reports.end();
             reports.hang();
-            assertThat(time.timers()).isEmpty();
+            assertThat(time.timers()).doesNotContain(Duration.ofMillis(500));
             time.advance(Duration.ofSeconds(1));
             assertThat(Thread.interrupted()).isFalse();
         });

@@ -430,7 +430,8 @@ final class PrimaryOnlyTest {
 
     private void assertKeepsWaiting(CompletableFuture<Void> stop) {
         for (int check = 0; check < 3; check++) {
-            time.advanceToNextTimer();
+            time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+            time.advance(PrimaryRuns.LEASE_CHECK_INTERVAL);
         }
         time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
         assertThat(stop).isNotDone();

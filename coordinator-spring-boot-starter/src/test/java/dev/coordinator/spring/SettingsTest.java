@@ -60,11 +60,15 @@ final class SettingsTest {
                         "coordinator.priority=10",
                         "coordinator.lease-ttl=20s",
                         "coordinator.spread=true",
+                        "coordinator.ends-with-process=true",
+                        "coordinator.state-dir=/var/lib/ledger",
                         "coordinator.labels.zone=a")
                 .run(context -> assertThat(context.getBean(Membership.class).member())
                         .isEqualTo(new Member("ledger", "ledger-1", "10.0.0.7:80", 10, Map.of("zone", "a"))
                                 .leaseTtl(Duration.ofSeconds(20))
-                                .spread(true)));
+                                .spread(true)
+                                .endsWithProcess(true)
+                                .stateDirectory(Path.of("/var/lib/ledger"))));
     }
 
     @ParameterizedTest
@@ -81,6 +85,7 @@ final class SettingsTest {
                     coordinator.tls.ca=missing.crt     | coordinator.tls is wrong: missing.crt
                     coordinator.tls.certificate=a      | Only one of coordinator.tls.certificate and coordinator.tls.key
                     coordinator.token-file=missing.txt | coordinator.token-file is wrong: missing.txt: no such file
+                    coordinator.state-dir=state        | coordinator.state-dir would have no effect
                     spring.application.name=           | neither coordinator.pool nor spring.application.name is set
                     """)
     void wrongSettingIsNamedAtTheStart(String setting, String problem) {

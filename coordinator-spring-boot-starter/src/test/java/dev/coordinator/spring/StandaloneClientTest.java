@@ -19,9 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The membership of an application with {@code coordinator.enabled=false}. */
 @Timeout(180)
-final class LocalMembershipTest {
-
-    private static final Duration REST = Duration.ofSeconds(1);
+final class StandaloneClientTest {
 
     private final BlockingQueue<String> beanCalls = new LinkedBlockingQueue<>();
     private final ManualTime time = new ManualTime();
@@ -53,19 +51,30 @@ final class LocalMembershipTest {
 
             await().until(() ->
                     membership.checkpoints(new Epoch(1)).get("offset").isPresent());
-            membership.progressDeadline(Duration.ofMillis(50));
-            assertThat(time.advanceToNextTimer()).as("the deadline").hasMillis(50);
-            time.awaitTimer(REST);
-            assertThat(offsets).isEmpty();
-            time.advance(REST);
+            membership.progressDeadline(Duration.ofSeconds(30));
+            ManualApplications.advanceUntil(time, () -> !offsets.isEmpty() && beanCalls.size() >= 3);
 
             assertThat(offsets.take()).isEqualTo("1");
             assertThat(beanCalls.take() + beanCalls.take() + beanCalls.take()).isEqualTo("startstopstart");
-
-            time.awaitTimer(Duration.ofMillis(50));
-            context.getSourceApplicationContext().close();
-            time.advance(REST); // Ends the thread that watches the progress.
+            ManualApplications.close(context, time);
         });
+    }
+
+    @Test
+    void theInstanceIsPrimaryFromItsStartAndStaysIt() {
+        local.run(context -> {
+            Membership membership = context.getBean(Membership.class);
+            assertThat(beanCalls).containsExactly("start");
+
+            membership.release();
+            membership.releaseAfterFailure(new Epoch(1), new IllegalStateException("no database"));
+            membership.unelectable("sick");
+            // The client handles calls in order, so it has handled those above when this one returns.
+            membership.writeCheckpoints(new Epoch(1), Map.of("offset", "1"));
+
+            assertThat(membership.stopReason(new Epoch(1))).isEmpty();
+        });
+        assertThat(beanCalls).containsExactly("start", "stop");
     }
 
     @Test
