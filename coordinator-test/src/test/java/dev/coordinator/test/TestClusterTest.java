@@ -10,6 +10,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,35 @@ final class TestClusterTest {
         cluster.restoreConnection("a");
         cluster.advance(LEASE);
         assertThat(calls).hasSize(3);
+    }
+
+    @Test
+    void primaryThatEndsWithItsProcessIsReplacedAtOnceAfterACrashButNotWhileFrozen() {
+        cluster.client("a").join(Member.of("billing", "a").endsWithProcess(true));
+        cluster.advance(Duration.ofSeconds(1));
+        join("b");
+        cluster.freeze("a");
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(calls).isEmpty();
+
+        cluster.crash("a");
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(calls).containsExactly("b primary 2");
+    }
+
+    @Test
+    void restartedPrimaryWithAStateDirectoryDoesNotWaitForItsOwnLease() {
+        Member member = Member.of("billing", "a").stateDirectory(Path.of("/var/lib/billing"));
+        cluster.client("a").join(member);
+        cluster.advance(Duration.ofSeconds(1));
+        assertThatThrownBy(() -> cluster.client("twin").join(member)).hasMessageContaining("is alive");
+
+        cluster.crash("a");
+        Membership restarted = cluster.client("a").join(member);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(restarted.fencingToken()).hasValue(2);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.coordinator.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -13,8 +14,10 @@ import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.UnixListenAddress;
+import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.testing.Timeouts;
+import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.GetPoolResponse;
@@ -28,6 +31,8 @@ import dev.coordinator.v1.ProcessIdentity;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,6 +79,7 @@ final class AgentTest {
             HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
 
     private final BlockingQueue<Runnable> exits = new LinkedBlockingQueue<>();
+    private final List<Integer> watchedPids = new CopyOnWriteArrayList<>();
 
     /** Every peer is process 42. */
     private final ProcessMonitor monitor = new ProcessMonitor() {
@@ -84,6 +90,7 @@ final class AgentTest {
 
         @Override
         public Subscription watch(int pid, ProcessIdentity stated, Runnable onExit) {
+            watchedPids.add(pid);
             exits.add(onExit);
             return () -> {};
         }
@@ -115,6 +122,62 @@ final class AgentTest {
         assertThat(leaves.take())
                 .extracting(LeaveRequest::getIncarnation, LeaveRequest::getSeq, LeaveRequest::getProcessDied)
                 .containsExactly(9L, Long.MAX_VALUE, true);
+    }
+
+    @Test
+    void theReportOfAnExitIsRepeatedUntilTheClusterAnswers() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster());
+        List<LeaveRequest> leaves = new CopyOnWriteArrayList<>();
+        cluster.node.refuses(
+                LeaseServiceGrpc.getLeaveMethod(),
+                FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER")));
+        agent(cluster.node.address());
+        lease().checkIn(declaringCheckIn("a"));
+
+        exits.take().run();
+        advanceUntilMessage("can't report that yet, and keeps trying");
+        time.advance(Duration.ofHours(1));
+        cluster.node.answers(LeaseServiceGrpc.getLeaveMethod(), leave -> {
+            leaves.add(leave);
+            return LeaveResponse.newBuilder().setEndedEpoch(5).build();
+        });
+
+        advanceUntilMessage("has exited: ended its lease, epoch 5");
+        assertThat(leaves).extracting(LeaveRequest::getIncarnation).containsOnly(9L);
+    }
+
+    private void advanceUntilMessage(String text) {
+        await().until(() -> {
+            time.advance(Duration.ofMillis(100));
+            return messages.stream().anyMatch(message -> message.contains(text));
+        });
+    }
+
+    @Test
+    void aCallerCannotNameItsProcessInAHeader() throws Exception {
+        Agent agent = agent(opened(new FakeCluster()).node.address());
+        Metadata headers = new Metadata();
+        headers.put(CallerHeaders.PEER_PROCESS, "7");
+        String body = "{\"incarnation\": \"9\", \"seq\": \"1\", \"endsWithProcess\": {\"pid\": 7}}";
+
+        lease().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .checkIn(declaringCheckIn("a"));
+        HttpResponse<String> byTcp = http.send(
+                request(agent, "/v1/pools/billing/instances/b:checkIn")
+                        .header(CallerHeaders.PEER_PROCESS.name(), "7")
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+
+        assertThat(byTcp.body()).contains("a TCP connection doesn");
+        assertThat(watchedPids).containsExactly(42);
+    }
+
+    private static CheckInRequest declaringCheckIn(String instance) {
+        return FakeCluster.checkIn(instance, 1).toBuilder()
+                .setEndsWithProcess(ProcessIdentity.newBuilder().setPid(42))
+                .build();
     }
 
     @AfterEach

@@ -8,6 +8,7 @@ import dev.coordinator.client.Incarnation;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +107,37 @@ class StateDirectoryTest {
             }
         }
         assertThat(messages).singleElement().asString().contains("was copied");
+    }
+
+    /** Release 1.0.0 reads the first five lines by position, and compares the checksum of everything before the last. */
+    @Test
+    void theStateFileStaysReadableAfterARollback() throws IOException {
+        String run = Long.toUnsignedString(recordRegisteredRun().number());
+
+        String text = Files.readString(state());
+
+        String body = text.substring(0, text.lastIndexOf("sum "));
+        assertThat(body)
+                .startsWith("coordctl run, state 1\npool orders\ninstance app-1\nhost here\nruns " + run + "\n");
+        assertThat(text).isEqualTo(withChecksum(body));
+    }
+
+    @Test
+    void aStateFileWithoutALockOrFromAnEarlierBootIsUsed() throws IOException {
+        recordRegisteredRun();
+        for (String lock : List.of("", "lock earlier-boot 1:2\n")) {
+            Files.writeString(
+                    state(),
+                    withChecksum("coordctl run, state 1\npool orders\ninstance app-1\nhost here\nruns 7\n" + lock));
+
+            assertThat(recordUnregisteredRun().supersedes()).containsExactly(7L);
+        }
+    }
+
+    private static String withChecksum(String body) {
+        CRC32 sum = new CRC32();
+        sum.update(body.getBytes(StandardCharsets.UTF_8));
+        return body + "sum " + Long.toHexString(sum.getValue()) + "\n";
     }
 
     @Test
