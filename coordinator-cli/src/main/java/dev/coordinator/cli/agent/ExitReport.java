@@ -102,7 +102,7 @@ final class ExitReport {
             upstream.disconnect(node);
             call.cancel("the node did not respond in time", null);
         });
-        call.start(new Attempt(node, timeout), headers);
+        call.start(new LeaveAttempt(node, timeout), headers);
         call.request(1);
         call.sendMessage(request());
         call.halfClose();
@@ -167,13 +167,13 @@ final class ExitReport {
         reporter.accept("process " + run.pid() + " of " + run.id() + " has exited: " + outcome);
     }
 
-    private final class Attempt extends ClientCall.Listener<LeaveResponse> {
+    private final class LeaveAttempt extends ClientCall.Listener<LeaveResponse> {
 
         private final Channel node;
         private final Future<?> timeout;
         private long endedEpoch;
 
-        Attempt(Channel node, Future<?> timeout) {
+        LeaveAttempt(Channel node, Future<?> timeout) {
             this.node = node;
             this.timeout = timeout;
         }

@@ -113,7 +113,7 @@ final class PidfdMonitor implements ProcessMonitor {
     }
 
     @Override
-    public synchronized Subscription watch(int pid, ProcessIdentity stated, Runnable onExit)
+    public synchronized ExitSubscription watch(int pid, ProcessIdentity stated, Runnable onExit)
             throws UnwatchableException {
         if (closed) {
             throw new UnwatchableException("the agent is stopping");

@@ -18,14 +18,14 @@ interface ProcessMonitor extends AutoCloseable {
      * @param pid a result of {@link #peerOf}
      * @param onExit runs at most once, on another thread, after all threads of the process have exited
      */
-    Subscription watch(int pid, ProcessIdentity stated, Runnable onExit) throws UnwatchableException;
+    ExitSubscription watch(int pid, ProcessIdentity stated, Runnable onExit) throws UnwatchableException;
 
     /** Ends all subscriptions. */
     @Override
     void close();
 
     /** Watch of one process. */
-    interface Subscription {
+    interface ExitSubscription {
 
         /** Frees its resources. Idempotent. An exit that was just noticed may still be delivered. */
         void cancel();
@@ -71,7 +71,7 @@ interface ProcessMonitor extends AutoCloseable {
         }
 
         @Override
-        public Subscription watch(int pid, ProcessIdentity stated, Runnable onExit) throws UnwatchableException {
+        public ExitSubscription watch(int pid, ProcessIdentity stated, Runnable onExit) throws UnwatchableException {
             throw new UnwatchableException(problem);
         }
 

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import dev.coordinator.cli.agent.ProcessWatches.Admission;
-import dev.coordinator.cli.agent.ProcessWatches.Sender;
+import dev.coordinator.cli.agent.ProcessWatches.RequestSender;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.v1.CheckInRequest;
@@ -32,7 +32,7 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Sender sender = new Sender(
+        RequestSender sender = new RequestSender(
                 CallerProcess.of(call, headers), Optional.ofNullable(headers.get(CallerHeaders.AUTHORIZATION)));
         ObservedCall<Q, A> observed = new ObservedCall<>(call, watches, sender);
         return new SimpleForwardingServerCallListener<>(next.startCall(observed, headers)) {
@@ -59,11 +59,11 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
         private static final long UNARY = 0;
 
         private final ProcessWatches watches;
-        private final Sender sender;
+        private final RequestSender sender;
         private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
         private final AtomicBoolean isClosed = new AtomicBoolean();
 
-        ObservedCall(ServerCall<Q, A> call, ProcessWatches watches, Sender sender) {
+        ObservedCall(ServerCall<Q, A> call, ProcessWatches watches, RequestSender sender) {
             super(call);
             this.watches = watches;
             this.sender = sender;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import dev.coordinator.cli.agent.ExitReport.EndedRun;
-import dev.coordinator.cli.agent.ProcessMonitor.Subscription;
+import dev.coordinator.cli.agent.ProcessMonitor.ExitSubscription;
 import dev.coordinator.cli.agent.ProcessMonitor.UnwatchableException;
 import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.common.net.PeerProcess;
@@ -40,7 +40,7 @@ final class ProcessWatches implements AutoCloseable {
      * @param pid of the process that has connected; empty for TCP
      * @param credential its Authorization header
      */
-    record Sender(OptionalInt pid, Optional<String> credential) {}
+    record RequestSender(OptionalInt pid, Optional<String> credential) {}
 
     /**
      * What the agent does with a check-in.
@@ -65,8 +65,8 @@ final class ProcessWatches implements AutoCloseable {
     private final EventLoopTimer timer;
     private final UpstreamConnection upstream;
     private final Consumer<String> reporter;
-    private final Map<RunId, Watch> watches = new HashMap<>();
-    private final Map<Long, Watch> byHandle = new HashMap<>();
+    private final Map<RunId, WatchedRun> watches = new HashMap<>();
+    private final Map<Long, WatchedRun> byHandle = new HashMap<>();
 
     /**
      * Runs that have declared a process and aren't watched, with that process; empty if there were several. The least
@@ -88,9 +88,9 @@ final class ProcessWatches implements AutoCloseable {
     }
 
     /** Handles a complete check-in before it is forwarded, so that a process that dies meanwhile is already watched. */
-    synchronized Admission checkingIn(CheckInRequest request, Sender sender) {
+    synchronized Admission checkingIn(CheckInRequest request, RequestSender sender) {
         RunId run = RunId.of(request);
-        Watch watch = watches.get(run);
+        WatchedRun watch = watches.get(run);
         if (!request.hasEndsWithProcess()) {
             if (watch != null && watch.isConnectedBy(sender)) {
                 drop(watch);
@@ -118,7 +118,7 @@ final class ProcessWatches implements AutoCloseable {
         return one.getPid() == other.getPid() && one.getStartTicks() == other.getStartTicks();
     }
 
-    private Admission startWatch(RunId run, ProcessIdentity stated, Sender sender) {
+    private Admission startWatch(RunId run, ProcessIdentity stated, RequestSender sender) {
         // Without unknown fields, whose size has no limit.
         ProcessIdentity identity = ProcessIdentity.newBuilder()
                 .setPid(stated.getPid())
@@ -129,7 +129,7 @@ final class ProcessWatches implements AutoCloseable {
                     .orElseThrow(() -> new UnwatchableException("a TCP connection doesn't tell which process has"
                             + " opened it. Connect to the agent's Unix domain socket"));
             requireRoom();
-            Watch watch = new Watch(run, pid, identity, sender.credential());
+            WatchedRun watch = new WatchedRun(run, pid, identity, sender.credential());
             watch.subscription = monitor.watch(pid, identity, () -> exited(watch));
             watches.put(run, watch);
             unwatched.remove(run);
@@ -147,7 +147,9 @@ final class ProcessWatches implements AutoCloseable {
     /** A process may outlive many runs that it has ended without this agent. Their watches make room. */
     private void requireRoom() throws UnwatchableException {
         if (watches.size() >= MAX_WATCHES) {
-            List.copyOf(watches.values()).stream().filter(Watch::isForgotten).forEach(this::drop);
+            List.copyOf(watches.values()).stream()
+                    .filter(WatchedRun::isForgotten)
+                    .forEach(this::drop);
         }
         if (watches.size() >= MAX_WATCHES) {
             throw new UnwatchableException(
@@ -156,8 +158,8 @@ final class ProcessWatches implements AutoCloseable {
     }
 
     /** Handles a renewal of a session before it is forwarded. */
-    synchronized void renewing(long handle, Sender sender) {
-        Watch watch = byHandle.get(handle);
+    synchronized void renewing(long handle, RequestSender sender) {
+        WatchedRun watch = byHandle.get(handle);
         if (watch != null && watch.isConnectedBy(sender)) {
             watch.lastSeenNanos = timer.time().nanoTime();
         } else if (watch != null) {
@@ -166,8 +168,8 @@ final class ProcessWatches implements AutoCloseable {
     }
 
     /** Handles the response to a complete check-in. */
-    synchronized void checkedIn(RunId run, Sender sender, CheckInResponse response) {
-        Watch watch = watches.get(run);
+    synchronized void checkedIn(RunId run, RequestSender sender, CheckInResponse response) {
+        WatchedRun watch = watches.get(run);
         if (watch == null) {
             return;
         }
@@ -191,15 +193,15 @@ final class ProcessWatches implements AutoCloseable {
 
     /** The cluster has refused a check-in for good. A run that it has never accepted needs no watch. */
     synchronized void refused(RunId run) {
-        Watch watch = watches.get(run);
+        WatchedRun watch = watches.get(run);
         if (watch != null && !watch.wasAccepted) {
             drop(watch);
         }
     }
 
     /** Handles a leave before it is forwarded. The watch stays, because the leave may get lost. */
-    synchronized void leaving(RunId run, Sender sender) {
-        Watch watch = watches.get(run);
+    synchronized void leaving(RunId run, RequestSender sender) {
+        WatchedRun watch = watches.get(run);
         if (watch != null && watch.isConnectedBy(sender)) {
             watch.isLeaving = true;
         }
@@ -210,7 +212,7 @@ final class ProcessWatches implements AutoCloseable {
         Optional.ofNullable(watches.get(run)).ifPresent(this::drop);
     }
 
-    private synchronized void exited(Watch watch) {
+    private synchronized void exited(WatchedRun watch) {
         if (watches.get(watch.run) == watch && watch.report.isEmpty()) {
             EndedRun ended = new EndedRun(watch.run, watch.pid, watch.credential, watch.wasAccepted, watch.isLeaving);
             ExitReport report = new ExitReport(timer, upstream, reporter, ended, () -> drop(watch));
@@ -238,7 +240,7 @@ final class ProcessWatches implements AutoCloseable {
         return isNew;
     }
 
-    private synchronized void drop(Watch watch) {
+    private synchronized void drop(WatchedRun watch) {
         watches.remove(watch.run, watch);
         byHandle.remove(watch.handle, watch);
         watch.subscription.cancel();
@@ -253,7 +255,7 @@ final class ProcessWatches implements AutoCloseable {
     }
 
     /** Watch of one run. Guarded by the lock of its owner. */
-    private final class Watch {
+    private final class WatchedRun {
 
         private final RunId run;
         private final int pid;
@@ -262,21 +264,21 @@ final class ProcessWatches implements AutoCloseable {
         /** That of the last check-in that the cluster has answered; until then, that of the first one. */
         private Optional<String> credential;
 
-        private Subscription subscription = () -> {};
+        private ExitSubscription subscription = () -> {};
         private Optional<ExitReport> report = Optional.empty();
         private long lastSeenNanos = timer.time().nanoTime();
         private long handle;
         private boolean wasAccepted;
         private boolean isLeaving;
 
-        Watch(RunId run, int pid, ProcessIdentity identity, Optional<String> credential) {
+        WatchedRun(RunId run, int pid, ProcessIdentity identity, Optional<String> credential) {
             this.run = run;
             this.pid = pid;
             this.identity = identity;
             this.credential = credential;
         }
 
-        boolean isConnectedBy(Sender sender) {
+        boolean isConnectedBy(RequestSender sender) {
             return sender.pid().equals(OptionalInt.of(pid));
         }
 

@@ -89,7 +89,7 @@ final class AgentTest {
         }
 
         @Override
-        public Subscription watch(int pid, ProcessIdentity stated, Runnable onExit) {
+        public ExitSubscription watch(int pid, ProcessIdentity stated, Runnable onExit) {
             watchedPids.add(pid);
             exits.add(onExit);
             return () -> {};
