@@ -73,6 +73,8 @@
 \*   - Dual claims, duplicate ids, history and reasons decide nothing. Versions 1 and 2 of the rules differ
 \*     only in these and in failback, so the model holds for both. The features "reload" and "checkpoints"
 \*     add version 3. A stated lease is a change of the TTL, and a leave is a release.
+\*   - Version 4 only changes the history and flap damping. The report that a process has died is a leave that
+\*     is sent after the process has stopped, so the model treats it as a release too.
 \*   - With "checkpoints", every check-in that a process builds while it holds a lease writes. The model has
 \*     no values, only who has the latest ones.
 

@@ -189,7 +189,9 @@ public record Change(
         /** No other instance was eligible. */
         NO_SUCCESSOR,
         /** The selected instance was already primary. */
-        PRIMARY_ALREADY
+        PRIMARY_ALREADY,
+        /** The process of the holder or the designated instance exited without leaving. */
+        PROCESS_DIED
     }
 
     /**
@@ -214,6 +216,11 @@ public record Change(
         /** Trigger with a comment that no operator wrote. */
         static Trigger withComment(ChangeCause cause, String comment) {
             return new Trigger(cause, new Requester("", comment), 0);
+        }
+
+        /** Trigger for an instance that must not be primary, with the reason that it has reported. */
+        static Trigger unelectable(InstanceAttributes reported) {
+            return withComment(ChangeCause.UNELECTABLE, reported.unelectableReason());
         }
 
         Trigger withMissedCheckIns(int checkIns) {

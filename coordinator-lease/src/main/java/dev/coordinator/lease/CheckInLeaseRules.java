@@ -54,7 +54,7 @@ final class CheckInLeaseRules {
 
     private RoleAssignment assignHolder(LeaseState.Held held) {
         if (releasesLease(held)) {
-            return releaseLease(Trigger.of(ChangeCause.RELEASED));
+            return releaseLease(transitions.releasedBy(instance.attributes()));
         }
         if (!instance.attributes().electable()) {
             if (hasStoppedAsUnelectable(held)) {
@@ -72,7 +72,7 @@ final class CheckInLeaseRules {
 
     private RoleAssignment assignDraining(LeaseState.Draining draining) {
         if (releasesLease(draining.held())) {
-            return releaseLease(Trigger.of(ChangeCause.RELEASED));
+            return releaseLease(transitions.releasedBy(instance.attributes()));
         }
         boolean unelectable = !instance.attributes().electable();
         if (reportsNoEpoch() || (unelectable && hasStoppedAsUnelectable(draining.held()))) {
@@ -206,8 +206,7 @@ final class CheckInLeaseRules {
     }
 
     private Trigger unelectable() {
-        return Trigger.withComment(
-                ChangeCause.UNELECTABLE, instance.attributes().unelectableReason());
+        return Trigger.unelectable(instance.attributes());
     }
 
     private boolean reportsNoEpoch() {

@@ -122,7 +122,8 @@ final class CheckInProcessor {
                 held.isPresent() && instance.incarnationHistory().advanceReplaced(checkIn.incarnation(), checkIn.seq());
         CheckInExtras extras = checkpoints.write(pool, checkIn, isLatest);
         if (isLatest && hasStopped) {
-            new LeaseTransitions(context, pool).endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.RELEASED));
+            LeaseTransitions transitions = new LeaseTransitions(context, pool);
+            transitions.endLeaseOfPredecessor(instance, transitions.releasedBy(checkIn.attributes()));
             pools.reschedule(context, pool);
         }
         return result(instance, RoleAssignment.superseded(reason), checkIn.seq(), 0, extras);
@@ -165,7 +166,7 @@ final class CheckInProcessor {
         boolean isReload = context.usesRules(RulesVersion.V3)
                 && !other.address().isEmpty()
                 && other.address().equals(instance.attributes().address());
-        if (!isReload && !instance.hasLeft() && instance.recordDuplicateId(other, context.wallMillis())) {
+        if (!isReload && !instance.hasEnded() && instance.recordDuplicateId(other, context.wallMillis())) {
             recordIncarnationChange(
                     pool, instance, ChangeKind.DUPLICATE_ID, other + " checks in beside " + instance.incarnationInfo());
         }
@@ -297,7 +298,7 @@ final class CheckInProcessor {
         MUST_PROVE,
         /** A newer incarnation has replaced the sender. */
         WAS_REPLACED,
-        /** The sender has left and is never accepted again. */
+        /** The sender has left or was reported as dead, and is never accepted again. */
         HAS_LEFT,
         /** An operator evicted the sender, which is never accepted again. */
         WAS_EVICTED,
@@ -331,14 +332,14 @@ final class CheckInProcessor {
             if (instance.isEvicted() && !pool.isHeldBy(instance)) {
                 return WAS_EVICTED;
             }
-            return instance.hasLeft() ? HAS_LEFT : IS_CURRENT;
+            return instance.hasEnded() ? HAS_LEFT : IS_CURRENT;
         }
 
         /**
          * An identified incarnation is current until it leaves; a bare client only while it is live or holds the lease.
          */
         private static boolean isOccupied(Pool pool, Instance instance) {
-            if (instance.hasLeft()) {
+            if (instance.hasEnded()) {
                 return false;
             }
             return !instance.incarnation().isBare() || instance.isLive() || pool.isHeldBy(instance);

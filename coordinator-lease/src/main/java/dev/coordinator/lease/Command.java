@@ -109,10 +109,25 @@ public sealed interface Command {
     /** Short check-in that repeats the attributes of the last full one under this handle. */
     record Renewal(RenewalHandle renewalHandle, long seq, ReportedEpoch reportedEpoch) implements Command {}
 
-    /** Ends one incarnation of an instance. */
-    record Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq) implements Command {
+    /**
+     * Ends one incarnation of an instance.
+     *
+     * @param processDied whether its process has exited without leaving, and its agent sends this in its name
+     */
+    record Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq, boolean processDied)
+            implements Command {
+
         public Leave {
             requireBothOrNeither(incarnation, seq);
+        }
+
+        /** Orderly leave, sent by the incarnation itself. */
+        public Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq) {
+            this(pool, instance, incarnation, seq, false);
+        }
+
+        public Leave withoutProcessDied() {
+            return new Leave(pool, instance, incarnation, seq);
         }
     }
 

@@ -96,7 +96,7 @@ final class Instance {
 
     /** Records a check-in: the instance is live and no longer overdue. */
     void recordCheckIn(ClusterTime now) {
-        if (liveness == Liveness.LEFT) {
+        if (hasEnded()) {
             eviction = eviction.filter(ended -> !ended.incarnation().isBare());
         }
         lastCheckInMillis = now.millis();
@@ -128,7 +128,7 @@ final class Instance {
     void markLostIfDue(ClusterTime now) {
         if (liveness == Liveness.LIVE && !lostAt().isAfter(now)) {
             liveness = Liveness.LOST;
-            lossHistory = lossHistory.withLoss(lostAt(), pool.settings().flapWindowMillis());
+            recordLoss(lostAt());
             updateEligibility(now);
         }
     }
@@ -206,6 +206,20 @@ final class Instance {
         markLeft(now);
     }
 
+    /** The process of its incarnation has died. That is a loss, unless the instance was lost already. */
+    void die(ClusterTime now) {
+        if (isLive()) {
+            recordLoss(now);
+        }
+        leave(now);
+        liveness = Liveness.DIED;
+    }
+
+    /** Records a loss, which lowers its rank during the flap window. */
+    void recordLoss(ClusterTime when) {
+        lossHistory = lossHistory.withLoss(when, pool.settings().flapWindowMillis());
+    }
+
     /** Its incarnation has ended. */
     void markLeft(ClusterTime now) {
         liveness = Liveness.LEFT;
@@ -269,6 +283,15 @@ final class Instance {
 
     boolean hasLeft() {
         return liveness == Liveness.LEFT;
+    }
+
+    boolean hasDied() {
+        return liveness == Liveness.DIED;
+    }
+
+    /** Whether its current incarnation never returns. */
+    boolean hasEnded() {
+        return hasLeft() || hasDied();
     }
 
     /** Whether it is live, and its scheduled check-in is at most half an interval late. */

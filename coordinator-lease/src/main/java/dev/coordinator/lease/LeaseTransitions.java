@@ -83,11 +83,31 @@ final class LeaseTransitions {
 
     private void expire() {
         LeaseGrant leaseGrant = pool.held().orElseThrow().grant();
-        int missed = pool.instance(leaseGrant.primary())
+        endLease(pool.instance(leaseGrant.primary())
                 .filter(pool::isHeldBy)
-                .map(instance -> instance.missedCheckIns(context.now()))
-                .orElse(0);
-        endLease(Trigger.of(ChangeCause.EXPIRED).withMissedCheckIns(missed));
+                .map(this::expiryOf)
+                .orElse(Trigger.of(ChangeCause.EXPIRED)));
+    }
+
+    /**
+     * Explains why the lease of a holder has expired. A holder that is asked to stop is not renewed, so its lease can
+     * expire although it checks in on time: for example when its work hangs, and it has reported that.
+     */
+    private Trigger expiryOf(Instance holder) {
+        int missed = holder.missedCheckIns(context.now());
+        if (!(pool.leaseState() instanceof LeaseState.Draining) || !context.usesRules(RulesVersion.V4)) {
+            return Trigger.of(ChangeCause.EXPIRED).withMissedCheckIns(missed);
+        }
+        InstanceAttributes reported = holder.attributes();
+        return Trigger.withComment(ChangeCause.EXPIRED, reported.electable() ? "" : reported.unelectableReason())
+                .withMissedCheckIns(holder.isFresh(context.now()) ? 0 : missed);
+    }
+
+    /** Trigger of a release. A holder whose work has failed releases as unelectable, with the error as its reason. */
+    Trigger releasedBy(InstanceAttributes reported) {
+        return !reported.electable() && context.usesRules(RulesVersion.V4)
+                ? Trigger.unelectable(reported)
+                : Trigger.of(ChangeCause.RELEASED);
     }
 
     /**
@@ -236,12 +256,14 @@ final class LeaseTransitions {
         if (instance.eviction().isPresent()) {
             return Trigger.requestedBy(instance.eviction().get().requester(), ChangeCause.EVICTED);
         }
+        if (instance.hasDied()) {
+            return Trigger.of(ChangeCause.PROCESS_DIED);
+        }
         if (instance.cordon().isPresent()) {
             return Trigger.requestedBy(instance.cordon().get().requester(), ChangeCause.CORDONED);
         }
         if (!instance.attributes().electable()) {
-            return Trigger.withComment(
-                    ChangeCause.UNELECTABLE, instance.attributes().unelectableReason());
+            return Trigger.unelectable(instance.attributes());
         }
         return ranking().mayBecomePrimary(instance) || pool.pause().isEmpty()
                 ? Trigger.of(ChangeCause.NO_SHOW)

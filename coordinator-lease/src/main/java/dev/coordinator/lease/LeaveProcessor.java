@@ -5,7 +5,10 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import java.util.Optional;
 
-/** Processor of leave requests: ends one run of an instance, and the lease that it holds. */
+/**
+ * Processor of leave requests: ends one run of an instance, and the lease that it holds. The report that a process has
+ * died does the same, but counts as a loss of the instance.
+ */
 final class LeaveProcessor {
 
     private final ApplyContext context;
@@ -44,13 +47,13 @@ final class LeaveProcessor {
                     "the current incarnation of the instance",
                     leave.incarnation().toString());
         }
-        if (instance.hasLeft()) {
+        if (instance.hasEnded()) {
             return new CommandResult.Left(Optional.empty());
         }
         if (!leave.incarnation().isBare() && leave.seq() <= instance.seq()) {
             return CommandResult.Rejected.staleSequence(leave.seq(), instance.seq());
         }
-        return endIncarnation(pool, instance, leave.seq());
+        return endIncarnation(pool, instance, leave);
     }
 
     /** A replaced incarnation leaves, as in a reload. That ends its lease, and the report of a duplicate id. */
@@ -63,26 +66,40 @@ final class LeaveProcessor {
             instance.clearDuplicateId();
         }
         if (held.isPresent()) {
-            new LeaseTransitions(context, instance.pool())
-                    .endLeaseOfPredecessor(instance, Trigger.of(ChangeCause.LEFT));
+            if (isDeath(leave)) {
+                instance.recordLoss(context.now());
+            }
+            new LeaseTransitions(context, instance.pool()).endLeaseOfPredecessor(instance, trigger(leave));
             pools.reschedule(context, instance.pool());
         }
         return new CommandResult.Left(held);
     }
 
-    private CommandResult endIncarnation(Pool pool, Instance instance, long seq) {
-        instance.setSeq(seq);
+    private CommandResult endIncarnation(Pool pool, Instance instance, Command.Leave leave) {
+        instance.setSeq(leave.seq());
         idAllocator.revokeHandle(instance);
-        instance.leave(context.now());
+        if (isDeath(leave)) {
+            instance.die(context.now());
+        } else {
+            instance.leave(context.now());
+        }
         LeaseTransitions transitions = new LeaseTransitions(context, pool);
         Optional<LeaseEpoch> ended = Optional.empty();
         if (pool.isHeldBy(instance)) {
             ended = pool.held().map(held -> held.grant().epoch());
-            transitions.endLease(Trigger.of(ChangeCause.LEFT));
+            transitions.endLease(trigger(leave));
         }
         transitions.revalidate();
         transitions.fillVacancy();
         pools.reschedule(context, pool);
         return new CommandResult.Left(ended);
+    }
+
+    private Trigger trigger(Command.Leave leave) {
+        return Trigger.of(isDeath(leave) ? ChangeCause.PROCESS_DIED : ChangeCause.LEFT);
+    }
+
+    private boolean isDeath(Command.Leave leave) {
+        return leave.processDied() && context.usesRules(RulesVersion.V4);
     }
 }

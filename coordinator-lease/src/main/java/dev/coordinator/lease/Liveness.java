@@ -7,5 +7,7 @@ public enum Liveness {
     /** Has not checked in for the lease TTL. */
     LOST,
     /** Its incarnation has left or was evicted, and never returns. */
-    LEFT
+    LEFT,
+    /** The process of its incarnation has died. That one never returns, and readers see the instance as lost. */
+    DIED
 }

@@ -323,7 +323,7 @@ final class OperationProcessor {
         if (!run.equals(instance.incarnation())) {
             return instance.isEnded(run) ? Optional.empty() : Optional.of(wrongIncarnation(run));
         }
-        if (!instance.hasLeft() && !instance.isEvicted()) {
+        if (!instance.hasEnded() && !instance.isEvicted()) {
             endIncarnation(instance);
         }
         return Optional.empty();

@@ -20,7 +20,13 @@ public enum RulesVersion {
      * Pools have checkpoints. An application can state its lease. A replaced incarnation ends its own lease when it
      * leaves or reports that it has stopped. A reload is no duplicate id.
      */
-    V3(3);
+    V3(3),
+    /**
+     * A process that has died is a loss of its instance, and no orderly leave. If an unelectable primary releases its
+     * lease or lets it expire, the history keeps the reason that it has reported. A primary that checks in until its
+     * drain reaches the deadline has missed no check-in.
+     */
+    V4(4);
 
     private final int number;
 
@@ -34,7 +40,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V3;
+        return V4;
     }
 
     /**

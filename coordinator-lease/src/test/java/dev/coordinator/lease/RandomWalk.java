@@ -229,7 +229,7 @@ final class RandomWalk {
                         percent(95) ? renewalHandle : new RenewalHandle(random.nextInt(20)), seq, holding());
             }
             if (percent(6)) {
-                return new Command.Leave(pool, id, run, seq);
+                return new Command.Leave(pool, id, run, seq, percent(40));
             }
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!percent(12), "")

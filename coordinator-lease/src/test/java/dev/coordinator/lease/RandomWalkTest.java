@@ -108,6 +108,9 @@ final class RandomWalkTest {
                     .isPresent()) {
                 return;
             }
+            if (pool.filter(Run::willBootstrap).isPresent()) {
+                return;
+            }
             long overAt = machine.time().millis()
                     + pool.map(PoolView::leaseRemainingMillis).orElse(0L)
                     + pool.map(PoolView::grantsNothingForMillis)
@@ -124,6 +127,12 @@ final class RandomWalkTest {
                 now += checkInResult.next().millis();
             } while (checkInResult.role() != Role.PRIMARY && now < overAt);
             assertThat(checkInResult.role()).isEqualTo(Role.PRIMARY);
+        }
+
+        /** A deleted pool starts again as a new one, so a single instance may not be enough for its first grant. */
+        private static boolean willBootstrap(PoolView pool) {
+            return pool.leaseState() instanceof LeaseState.Deleted
+                    && pool.settings().minCandidates() > 1;
         }
 
         private static void agrees(WalkStep walkStep, LeaseStateMachine other, int emptyEntries) {

@@ -66,7 +66,8 @@ final class CheckInMapper {
                 new PoolName(request.getPool()),
                 InstanceId.of(request.getInstanceId()),
                 new IncarnationId(request.getIncarnation()),
-                request.getSeq());
+                request.getSeq(),
+                request.getProcessDied());
     }
 
     static CheckInResponse response(CommandResult.CheckInResult result, long nextCheckInMillis) {

@@ -43,6 +43,17 @@ final class ScenarioRoles {
             return new Line(
                     sender.toString(), leave(sender, first, clauses.subList(1, clauses.size())), Optional.of(sender));
         }
+        if (first.accept("is", "reported", "dead")) {
+            first.end();
+            if (clauses.size() > 1) {
+                throw clauses.get(1).unknown();
+            }
+            long seq = sender.run.isBare() ? 0 : Long.MAX_VALUE;
+            return new Line(
+                    sender.toString(),
+                    new Command.Leave(sender.pool, sender.id, sender.run, seq, true),
+                    Optional.empty());
+        }
         boolean inFull = first.accept("checks", "in");
         if (!inFull && !first.accept("renews")) {
             throw first.unknown();

@@ -21,7 +21,7 @@ final class ActivityLog {
     private static final long CURRENT_MILLIS = 60_000;
 
     private static final Set<ChangeCause> FORCED =
-            Set.of(ChangeCause.EXPIRED, ChangeCause.FAILOVER, ChangeCause.UNSAFE_NOW);
+            Set.of(ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.FAILOVER, ChangeCause.UNSAFE_NOW);
 
     /** A change with the index of its log entry. */
     record LoggedChange(long logIndex, Change change) {}

@@ -202,7 +202,8 @@ final class CheckInRequestParser {
                 new PoolName(request.getPool()),
                 InstanceId.of(request.getInstanceId()),
                 new IncarnationId(request.getIncarnation()),
-                request.getSeq()));
+                request.getSeq(),
+                request.getProcessDied()));
     }
 
     /**

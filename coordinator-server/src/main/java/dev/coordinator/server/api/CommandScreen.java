@@ -17,15 +17,17 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Screen in front of the log for checkpoints and stated leases: removes from a command what must not reach the log, and
- * adds the reason to its result. The rest of a check-in is always applied.
+ * Screen in front of the log for checkpoints, stated leases and reports of dead processes: removes from a command what
+ * must not reach the log, and adds the reason to the result of a check-in. The rest of a check-in or a leave is always
+ * applied.
  *
- * <p>A node of an older release stops at a log entry that it can't read, and rejects such a forwarded batch. So both
- * pass only when this node has applied version 3 of the rules, which proves that every node knows it. Safe for use by
- * any thread.
+ * <p>A node of an older release stops at a log entry that it can't read, and rejects such a forwarded batch. So a field
+ * passes only when this node has applied the version of the rules that introduced it, which proves that every node
+ * knows it. Safe for use by any thread.
  */
 final class CommandScreen {
 
@@ -34,8 +36,8 @@ final class CommandScreen {
     private final DefaultLease defaultLease;
     private final Consumer<CheckpointResult.WriteOutcome> writeMeter;
 
-    /** The version never falls, so it is read only until it is high enough. */
-    private volatile boolean isFinalized;
+    /** Highest version that was read. The version never falls, so it is read only until it is high enough. */
+    private final AtomicInteger knownRules = new AtomicInteger(RulesVersion.V1.number());
 
     CommandScreen(StateAccess access, DefaultLease defaultLease, Consumer<CheckpointResult.WriteOutcome> writeMeter) {
         this.log = access.commandSubmitter();
@@ -48,18 +50,28 @@ final class CommandScreen {
         if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
             boolean isExact =
                     checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
-            readVersion(isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
+            readVersion(RulesVersion.V3, isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
         } else if (command instanceof Command.UpdateCheckpoints update) {
             readVersion(
+                    RulesVersion.V3,
                     true,
                     callback,
                     () -> rejection(update.values())
                             .ifPresentOrElse(
                                     rejection -> callback.completed(0, rejection.toRejection()),
                                     () -> log.submit(caller.quotaKey(), command, urgent, callback)));
+        } else if (command instanceof Command.Leave leave && leave.processDied()) {
+            readVersion(RulesVersion.V4, true, callback, () -> {
+                Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
+                log.submit(caller.quotaKey(), screened, urgent, callback);
+            });
         } else {
             log.submit(caller.quotaKey(), command, urgent, callback);
         }
+    }
+
+    private boolean usesRules(RulesVersion version) {
+        return knownRules.get() >= version.number();
     }
 
     private boolean needsScreening(Command.CheckIn checkIn) {
@@ -67,18 +79,18 @@ final class CommandScreen {
     }
 
     /**
-     * Updates {@link #isFinalized}, then runs {@code next}.
+     * Updates {@link #knownRules} if they are below {@code needed}, then runs {@code next}.
      *
      * @param isExact whether a node that lags must catch up first, so that it rejects nothing wrongly. An overloaded
      *     node trusts the version that it has applied, if any: reads are rejected long before the check-ins of primaries
      */
-    private void readVersion(boolean isExact, CommandCallback callback, Runnable next) {
-        if (isFinalized) {
+    private void readVersion(RulesVersion needed, boolean isExact, CommandCallback callback, Runnable next) {
+        if (usesRules(needed)) {
             next.run();
             return;
         }
         state.readStale(LeaseStateMachine::rules, new VersionCallback(ownFailure -> {
-            if (isFinalized || !isExact) {
+            if (usesRules(needed) || !isExact) {
                 next.run();
                 return;
             }
@@ -101,9 +113,7 @@ final class CommandScreen {
 
         @Override
         public void succeeded(long logIndex, RulesVersion inForce) {
-            if (inForce.isAtLeast(RulesVersion.V3)) {
-                isFinalized = true;
-            }
+            knownRules.accumulateAndGet(inForce.number(), Math::max);
             next.accept(Optional.empty());
         }
 
@@ -115,7 +125,7 @@ final class CommandScreen {
 
     private void submitCheckIn(Caller caller, Command.CheckIn checkIn, boolean urgent, CommandCallback callback) {
         Optional<CheckpointResult> rejection = checkIn.write().flatMap(write -> rejection(write.values()));
-        boolean mayState = isFinalized;
+        boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
         Command screened = checkIn.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
@@ -138,7 +148,9 @@ final class CommandScreen {
     }
 
     private Optional<CheckpointResult> rejection(SortedMap<String, String> changes) {
-        return isFinalized ? PoolCheckpoints.rejectionOf(changes) : Optional.of(CheckpointResult.NOT_FINALIZED);
+        return usesRules(RulesVersion.V3)
+                ? PoolCheckpoints.rejectionOf(changes)
+                : Optional.of(CheckpointResult.NOT_FINALIZED);
     }
 
     private static String denial(Caller caller, Command.CheckIn checkIn) {

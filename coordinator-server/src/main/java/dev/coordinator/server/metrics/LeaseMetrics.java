@@ -22,8 +22,9 @@ public final class LeaseMetrics {
     private static final Map<ChangeKind, Set<ChangeCause>> ALERT_CHANGES = Map.of(
             ChangeKind.DUAL_CLAIM, Set.of(ChangeCause.NONE),
             ChangeKind.DUPLICATE_ID, Set.of(ChangeCause.NONE),
-            ChangeKind.GRANTED, Set.of(ChangeCause.FIRST, ChangeCause.EXPIRED, ChangeCause.UNSAFE_NOW),
-            ChangeKind.VACATED, Set.of(ChangeCause.EXPIRED, ChangeCause.UNSAFE_NOW));
+            ChangeKind.GRANTED,
+                    Set.of(ChangeCause.FIRST, ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.UNSAFE_NOW),
+            ChangeKind.VACATED, Set.of(ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.UNSAFE_NOW));
 
     private final Counter changes;
     private final DistributionDataPoint withoutPrimary;

@@ -98,8 +98,11 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** Activates the newest rules, as the end of an upgrade does. */
     synchronized void finalizeUpgrade() {
-        Command raise = new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber()));
-        apply(List.of(new PendingCommand(raise, CommandCallback.IGNORED)));
+        raiseRules(RulesVersion.of(RulesVersion.latestNumber()));
+    }
+
+    synchronized void raiseRules(RulesVersion to) {
+        apply(List.of(new PendingCommand(new Command.RaiseRules(to), CommandCallback.IGNORED)));
     }
 
     /** Every command that has reached the log. */

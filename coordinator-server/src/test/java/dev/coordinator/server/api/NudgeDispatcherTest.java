@@ -84,7 +84,7 @@ final class NudgeDispatcherTest {
     @ParameterizedTest
     @EnumSource(
             value = ChangeCause.class,
-            names = {"RELEASED", "LEFT", "UNELECTABLE", "SUPERSEDED", "ANSWER_LOST", "SWITCHOVER"})
+            names = {"RELEASED", "LEFT", "PROCESS_DIED", "UNELECTABLE", "SUPERSEDED", "ANSWER_LOST", "SWITCHOVER"})
     void holderThatReleasedItsLeaseIsNotNudged(ChangeCause cause) {
         publish(ChangeKind.VACATED, cause, Optional.of(A), Optional.empty());
 

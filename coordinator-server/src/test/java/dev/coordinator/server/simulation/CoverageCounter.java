@@ -217,6 +217,7 @@ final class CoverageCounter {
             case EXPIRED -> coverageReport.count(CoverageItem.EXPIRIES);
             case RELEASED -> coverageReport.count(CoverageItem.RELEASES);
             case SUPERSEDED -> coverageReport.count(CoverageItem.LEASES_SUPERSEDED);
+            case PROCESS_DIED -> coverageReport.count(CoverageItem.DEATHS_REPORTED);
             case ANSWER_LOST -> coverageReport.count(CoverageItem.RESPONSES_LOST);
             case NO_SHOW -> coverageReport.count(CoverageItem.NO_SHOWS);
             default -> {}

@@ -79,6 +79,7 @@ enum CoverageItem {
     DUPLICATES("duplicate ids diagnosed"),
     RELEASES("leases released"),
     LEASES_SUPERSEDED("leases ended by a successor that certified the holder dead"),
+    DEATHS_REPORTED("leases ended by an agent that reported the holder dead"),
     RESPONSES_LOST("leases ended because the response with the grant was lost"),
     LEAVES("instances left"),
     RELOADS("leases ended by the leave of a replaced run"),

@@ -83,6 +83,9 @@ final class InstanceFaults {
         simulationContext.coverageReport().count(CoverageItem.CLIENT_CRASHES);
         simulationContext.runNarrative().add(simulatedClient.pool(), () -> simulatedClient + " is killed");
         simulatedClient.kill();
+        if (simulatedClient instanceof LibraryClient watched && seededRandom.percent(40)) {
+            watched.reportDeath();
+        }
     }
 
     private void share(SimulatedMember simulatedMember, List<SimulatedClient> alive) {

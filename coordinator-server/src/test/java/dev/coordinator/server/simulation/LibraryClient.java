@@ -167,6 +167,13 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         input(membership::leave);
     }
 
+    /** Sends what the agent sends when the process has exited. The report may be late, repeated or lost. */
+    void reportDeath() {
+        context().runNarrative().add(pool(), () -> this + " is reported dead by its agent");
+        InstanceId id = new InstanceId(instance().id());
+        submit(Long.MAX_VALUE, new Command.Leave(new PoolName(pool()), id, run, Long.MAX_VALUE, true));
+    }
+
     boolean isOver() {
         return ended;
     }

@@ -89,11 +89,14 @@ final class NoLeaseEndsEarly implements LogInvariant {
             case RELEASED ->
                 isHolder && !another && (sender.release() || sender.reportedEpoch() instanceof ReportedEpoch.None);
             case LEFT -> isHolder && command instanceof Command.Leave;
+            case PROCESS_DIED -> isHolder && command instanceof Command.Leave leave && leave.processDied();
             case UNELECTABLE ->
                 isHolder
                         && isUnelectable(appliedCommand, change.pool(), sender)
-                        && (sender.reportedEpoch() instanceof ReportedEpoch.None
-                                || (sender.incarnationId().isBare() && !another));
+                        && !another
+                        && (sender.release()
+                                || sender.reportedEpoch() instanceof ReportedEpoch.None
+                                || sender.incarnationId().isBare());
             case ANSWER_LOST -> isHolder && sender.reportedEpoch() instanceof ReportedEpoch.None;
             case SUPERSEDED ->
                 sender.instance().equals(held.grant().primary())
@@ -104,6 +107,10 @@ final class NoLeaseEndsEarly implements LogInvariant {
     }
 
     private static boolean isUnelectable(AppliedCommand appliedCommand, PoolName pool, AppliedCommand.Sender sender) {
+        // The attributes of a replaced run are not stored.
+        if (appliedCommand.processed().orElseThrow().command() instanceof Command.CheckIn checkIn) {
+            return !checkIn.attributes().electable();
+        }
         return AppliedCommand.instance(appliedCommand.after(), pool, sender.instance())
                 .filter(instance -> !instance.attributes().electable())
                 .isPresent();

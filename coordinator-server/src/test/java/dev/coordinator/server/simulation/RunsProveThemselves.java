@@ -18,7 +18,8 @@ final class RunsProveThemselves implements LogInvariant {
             for (InstanceSnapshot instance : pool.instances()) {
                 AppliedCommand.instance(appliedCommand.before(), pool.name(), instance.id())
                         .filter(before -> !before.incarnation().equals(instance.incarnation()))
-                        .filter(before -> !before.incarnation().isBare() && before.liveness() != Liveness.LEFT)
+                        .filter(before -> !before.incarnation().isBare())
+                        .filter(before -> before.liveness() != Liveness.LEFT && before.liveness() != Liveness.DIED)
                         .ifPresent(before -> checkTaken(appliedCommand, pool, before, instance));
             }
         }

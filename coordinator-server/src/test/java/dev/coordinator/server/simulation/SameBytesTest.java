@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
-            1L, "39739a66c5a7bf1f",
-            2L, "34d068cde2cbd6cb",
-            3L, "2ac053a16b4158f",
-            4L, "c26b621accb15dee",
-            5L, "925ffdee59624ca",
-            6L, "1e208f830b57ce5");
+            1L, "671c1c70a1f80de6",
+            2L, "f3e724be0e496e1d",
+            3L, "63ca1ce88e30f8f4",
+            4L, "6988f1de89c89e2a",
+            5L, "ff91b92aeb0d0aa8",
+            6L, "ca25f3869cd62d0f");
 
     @Test
     void aSeedGivesTheSameBytesOnEveryJava() {

@@ -68,6 +68,8 @@ class ProcessExitIT {
 
         await("the grant").until(() -> standby.ask("check-in").contains("ROLE_PRIMARY"));
         awaitLog("process " + primary.process.pid() + " of instance a of pool killed has exited: ended its lease");
+        assertThat(cluster.run("history", "killed")).isZero();
+        assertThat(cluster.output()).containsPattern("a is no longer primary, epoch \\d+: the process has died");
     }
 
     @Test

@@ -106,6 +106,31 @@ final class FirstFormatIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aDeadProcessIsAPlainLeaveUntilTheUpgradeIsFinalized(int release) throws Exception {
+        unpack(release);
+        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(historyAfterDeath("before"))
+                    .contains("CHANGE_CAUSE_LEFT")
+                    .doesNotContain("PROCESS_DIED");
+
+            assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
+                    .contains("\"rulesVersion\":4", "\"previousRulesVersion\":" + release);
+
+            assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
+        }
+    }
+
+    /** Creates a pool, and reports that the process of its primary has died. */
+    private String historyAfterDeath(String pool) throws Exception {
+        String instance = "/v1/pools/" + pool + "/instances/a";
+        assertThat(post(instance + ":checkIn", "{'incarnation': 7, 'seq': 1}")).contains("ROLE_PRIMARY");
+        post(instance + ":leave", "{'incarnation': 7, 'seq': 2, 'processDied': true}");
+        return get("/v1/pools/" + pool + "/history").body();
+    }
+
     @Test
     void aStatedLeaseStaysTheChoiceOfTheApplication() throws Exception {
         unpack(3);

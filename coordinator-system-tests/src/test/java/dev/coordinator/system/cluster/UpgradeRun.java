@@ -16,9 +16,12 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.CheckpointWrite;
+import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.LeaveRequest;
+import dev.coordinator.v1.StatusRequest;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,7 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrade of a cluster from an earlier release, back, and forward again, one node after the other and under load: no
- * primary loses its lease, and checkpoints work once the upgrade is finalized. {@code .ci/upgrade} builds the earlier release and runs this test.
+ * primary loses its lease, the report of a dead process always ends one, and checkpoints work at the latest once the
+ * upgrade is finalized. {@code .ci/upgrade} builds the earlier release and runs this test.
  */
 @Tag("upgrade")
 final class UpgradeRun {
@@ -57,6 +61,7 @@ final class UpgradeRun {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Queue<String> lost = new ConcurrentLinkedQueue<>();
     private final AtomicLong answered = new AtomicLong();
+    private final AtomicLong dyingPools = new AtomicLong();
     private NodeCluster nodes;
     private volatile boolean ended;
 
@@ -77,6 +82,9 @@ final class UpgradeRun {
             List<Membership> primaries = join(client);
             List<OptionalLong> epochs =
                     primaries.stream().map(Membership::fencingToken).toList();
+            CheckpointOutcome beforeFinalizing = rulesVersion() < 3
+                    ? CheckpointOutcome.CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED
+                    : CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED;
             Thread load = new Thread(this::checkInConstantly);
             load.start();
 
@@ -86,7 +94,8 @@ final class UpgradeRun {
                     change(node, release);
                     if (release.equals(ServerProcess.THIS_RELEASE)) {
                         // The leader and the other followers may be of either release.
-                        assertThat(write(node)).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED);
+                        assertThat(write(node)).isEqualTo(beforeFinalizing);
+                        reportDeath(node);
                     }
                 }
                 System.out.printf("UPGRADE to %s: %d check-ins%n", release, answered.get() - before);
@@ -143,6 +152,37 @@ final class UpgradeRun {
                         Objects::nonNull);
         assertThat(response.getEpoch()).isPositive();
         return response.getCheckpointWrite().getOutcome();
+    }
+
+    private long rulesVersion() {
+        return ClusterServiceGrpc.newBlockingStub(nodes.rawChannel(nodes.awaitLeader()))
+                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .status(StatusRequest.getDefaultInstance())
+                .getRulesVersion();
+    }
+
+    /** Reports through this node that the primary of a new pool has died, and expects that to end its lease. */
+    private void reportDeath(int node) {
+        await().atMost(PATIENCE).ignoreException(StatusRuntimeException.class).untilAsserted(() -> {
+            String pool = "dying-" + dyingPools.incrementAndGet();
+            LeaseServiceGrpc.LeaseServiceBlockingStub leases =
+                    LeaseServiceGrpc.newBlockingStub(nodes.rawChannel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
+            long epoch = leases.checkIn(CheckInRequest.newBuilder()
+                            .setPool(pool)
+                            .setInstanceId("a")
+                            .setIncarnation(7)
+                            .setSeq(1)
+                            .build())
+                    .getEpoch();
+            LeaveRequest report = LeaveRequest.newBuilder()
+                    .setPool(pool)
+                    .setInstanceId("a")
+                    .setIncarnation(7)
+                    .setSeq(Long.MAX_VALUE)
+                    .setProcessDied(true)
+                    .build();
+            assertThat(leases.leave(report).getEndedEpoch()).isPositive().isEqualTo(epoch);
+        });
     }
 
     /** One primary and one standby in each pool; returns the primaries. */

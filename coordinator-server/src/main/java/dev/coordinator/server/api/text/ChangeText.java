@@ -106,12 +106,10 @@ public final class ChangeText {
     }
 
     private static String cause(Change change) {
-        int missed = change.trigger().missedCheckIns();
         return switch (change.cause()) {
             case NONE, REQUESTED -> ""; // Clear from the operator's name.
-            case EXPIRED ->
-                "lease expired"
-                        + (missed == 0 ? "" : " after " + missed + " missed check-in" + (missed == 1 ? "" : "s"));
+            case EXPIRED -> expiry(change);
+            case PROCESS_DIED -> "the process has died";
             case FIRST -> "the pool's first primary";
             case ANSWER_LOST -> "it had not received the last response";
             case LAPSED -> "it has expired";
@@ -120,12 +118,27 @@ public final class ChangeText {
         };
     }
 
+    private static String expiry(Change change) {
+        if (hasExpiredWhileStopping(change)) {
+            return "it had not stopped when its lease ended";
+        }
+        int missed = change.trigger().missedCheckIns();
+        return "lease expired"
+                + (missed == 0 ? "" : " after " + missed + " missed check-in" + (missed == 1 ? "" : "s"));
+    }
+
+    /** Whether the primary had reported a reason to stop, and checked in until its lease expired. */
+    private static boolean hasExpiredWhileStopping(Change change) {
+        return change.trigger().missedCheckIns() == 0
+                && !change.trigger().requester().comment().isEmpty();
+    }
+
     /** For how long the pool had no primary, or no working one. */
     private static String gap(Change change) {
         long vacant = change.vacantForMillis();
         long silent = change.previousSilentForMillis();
         if (change.kind() == ChangeKind.VACATED) {
-            return change.cause() == ChangeCause.EXPIRED && silent > 0
+            return change.cause() == ChangeCause.EXPIRED && silent > 0 && !hasExpiredWhileStopping(change)
                     ? "last seen " + DurationText.rough(silent) + " before"
                     : "";
         }

@@ -58,7 +58,8 @@ final class CommandCodec {
                     .setPool(leave.pool().value())
                     .setInstanceId(leave.instance().value())
                     .setIncarnation(leave.incarnation().bits())
-                    .setSeq(leave.seq()));
+                    .setSeq(leave.seq())
+                    .setProcessDied(leave.processDied()));
         } else if (command instanceof Command.SetPoolSettings set) {
             run.setSetPoolSettings(encodeSet(set));
         } else if (command instanceof Command.Operate operate) {
@@ -133,7 +134,8 @@ final class CommandCodec {
                         new PoolName(run.getLeave().getPool()),
                         InstanceId.of(run.getLeave().getInstanceId()),
                         new IncarnationId(run.getLeave().getIncarnation()),
-                        run.getLeave().getSeq());
+                        run.getLeave().getSeq(),
+                        run.getLeave().getProcessDied());
             case SET_POOL_SETTINGS -> decodeSet(run.getSetPoolSettings());
             case OPERATE -> OperationCodec.decode(run.getOperate());
             case UPDATE_CHECKPOINTS -> CheckpointCodec.decode(run.getUpdateCheckpoints());

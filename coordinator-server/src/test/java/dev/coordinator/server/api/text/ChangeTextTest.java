@@ -56,6 +56,20 @@ final class ChangeTextTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS_DIED | 0 | ''          | the process has died
+            UNELECTABLE  | 0 | disk full   | unelectable; reported reason: disk full
+            EXPIRED      | 0 | no progress | it had not stopped when its lease ended; reported reason: no progress
+            EXPIRED      | 2 | no progress | lease expired after 2 missed check-ins; last seen 1s before; reported reason: no progress
+            """)
+    void theEndOfALeaseSaysWhatHasFailed(ChangeCause cause, int missed, String reported, String text) {
+        Trigger trigger = new Trigger(cause, new Requester("", reported), missed);
+
+        assertThat(ChangeText.of(change(ChangeKind.VACATED, trigger, 0, 1_000, 0)))
+                .isEqualTo("a is no longer primary, epoch 18: " + text);
+    }
+
+    @ParameterizedTest
     @EnumSource
     void everyKindHasATextWithoutCause(ChangeKind kind) {
         assertThat(ChangeText.of(change(kind, Trigger.NONE, 0, 0, 0)))

@@ -138,7 +138,7 @@ public final class RandomValues {
 
     private Command leave() {
         IncarnationId run = incarnation();
-        return new Command.Leave(pool(), instance(), run, run.isBare() ? 0 : positive());
+        return new Command.Leave(pool(), instance(), run, run.isBare() ? 0 : positive(), bool());
     }
 
     public ReportedEpoch holding() {
