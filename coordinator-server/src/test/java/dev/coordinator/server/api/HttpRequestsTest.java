@@ -98,7 +98,7 @@ final class HttpRequestsTest {
             value = {
                 "{\"holdingEpoc\": 1}|holdingEpoc: unknown field",
                 "{\"seq\": 1, \"seq\": 2}|seq: must be set only once",
-                "{\"\\ud83d\": 1}|?: unknown field",
+                "{\"\\ud83d\": 1}|body: must be JSON: Unpaired surrogate",
                 "{\"holdingEpoch\": 1, \"holding_epoch\": 1}|holding_epoch: must be set only once",
                 "{\"labels\": {\"a\": \"b\", \"a\": \"c\"}}|labels.a: must be set only once",
                 "{\"info\": {\"x\": {\"y\": 1, \"y\": 2}}}|info.x.y: must be set only once",
@@ -114,7 +114,8 @@ final class HttpRequestsTest {
                 "{\"supersedes\": [1, {}]}|supersedes[1]: must be a whole number from 0 to 18446744073709551615, not"
                         + " an object",
                 "{\"labels\": {\"a\": 1}}|labels.a: must be a string, not a number",
-                "{\"address\": \"\\ud800\"}|address: must be a string, not \"an unpaired surrogate\"",
+                "{\"address\": \"\\ud800\"}|body: must be JSON: Unpaired surrogate characters are not allowed in"
+                        + " strict mode at line 1 column 21 path $.address",
                 "{\"info\": {\"x\": 1e999}}|info.x: must be in the range of a double, not \"1e999\"",
                 "{\"pool\": \"other\"}|pool: must be the same as in the path, \"orders\", not \"other\"",
                 "[]|body: must be an object, not an array",

@@ -128,7 +128,7 @@ final class RemoteKeySetTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {"kid": "x", "kty": "EC", "crv": "BP-256", "x": "AQ", "y": "AQ"}             | key 'x' can't be read
+            {"kid": "x", "kty": "EC", "crv": "BP-256", "x": "AQ", "y": "AQ"}             | has the curve BP-256
             {"kid": "x", "kty": "EC", "crv": "P-256", "x": "AQ"}                         | key 'x' can't be read
             {"kty": "RSA", "n": "AQ", "e": "AQAB", "use": "sig", "key_ops": ["encrypt"]} | key 1 can't be read
             {"kid": "x", "kty": "RSA", "n": "AQ", "e": "AQAB", "x5c": ["AQ=="]}          | key 'x' can't be read
