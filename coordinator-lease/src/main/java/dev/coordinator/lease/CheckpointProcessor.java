@@ -52,7 +52,13 @@ final class CheckpointProcessor {
         if (rejection.isPresent()) {
             return CheckInExtras.NONE.withWrite(rejection.get());
         }
-        store(pool, after, write.epoch(), before.announcedUntil(), before.receiptsWith(receipt));
+        store(
+                pool,
+                after,
+                write.epoch(),
+                context.idAllocator().lastEpoch(),
+                before.announcedUntil(),
+                before.receiptsWith(receipt));
         return CheckInExtras.NONE.withWrite(CheckpointResult.CONFIRMED).withCheckpoints(view(pool));
     }
 
@@ -100,11 +106,24 @@ final class CheckpointProcessor {
             return rejection.get().toRejection();
         }
         // Without receipts: a write that this has replaced must not be confirmed again.
-        store(pool, after, 0, endOfAnnouncement(pool), List.of());
+        store(pool, after, 0, clusterEpochAfter(pool, update), endOfAnnouncement(pool), List.of());
         recordChange(pool, update, before.values());
         CommandResult updated = new CommandResult.CheckpointsUpdated(view(pool));
         pools.reschedule(context, pool);
         return updated;
+    }
+
+    /**
+     * An operator who corrects one checkpoint after a restore doesn't vouch for the others, so they still may be old.
+     * One who replaces all of them does.
+     */
+    private long clusterEpochAfter(Pool pool, Command.UpdateCheckpoints update) {
+        boolean staysOld = context.usesRules(RulesVersion.V4)
+                && !update.clear()
+                && view(pool).mayBeOld();
+        return staysOld
+                ? pool.checkpoints().clusterEpoch()
+                : context.idAllocator().lastEpoch();
     }
 
     /** A holder that stays primary receives a response before its present deadline. */
@@ -136,17 +155,11 @@ final class CheckpointProcessor {
             Pool pool,
             SortedMap<String, String> values,
             long epoch,
+            long clusterEpoch,
             ClusterTime announcedUntil,
             List<PoolCheckpoints.Receipt> receipts) {
         pools.setCheckpoints(
-                pool,
-                new PoolCheckpoints(
-                        values,
-                        epoch,
-                        context.wallMillis(),
-                        context.idAllocator().lastEpoch(),
-                        announcedUntil,
-                        receipts));
+                pool, new PoolCheckpoints(values, epoch, context.wallMillis(), clusterEpoch, announcedUntil, receipts));
     }
 
     private CheckpointsView view(Pool pool) {

@@ -6,7 +6,8 @@ import java.util.SortedMap;
  * Read-only view of the checkpoints of a pool, as a primary receives them.
  *
  * @param values in order of name
- * @param mayBeOld whether the cluster was restored after the last write, so that confirmed writes may be missing
+ * @param mayBeOld whether the cluster was restored since a primary last wrote them or an operator cleared
+ *     them, so that confirmed writes may be missing
  */
 public record CheckpointsView(SortedMap<String, String> values, boolean mayBeOld) {
 

@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * @param values in order of name; none is empty
  * @param writtenByEpoch epoch of the primary that wrote last; 0: an operator did, or there was no write
  * @param writtenWallMillis time of the last write, for display; 0: there was none
- * @param clusterEpoch highest epoch of the cluster at the last write, which shows whether a restore came after it
+ * @param clusterEpoch highest epoch of the cluster at the last write, which shows whether a restore came after it.
+ *     An operator's correction after a restore doesn't count
  * @param announcedUntil exclusive; until then every response to the holder contains them, because an operator has
  *     changed them
  * @param receipts the last write of each of the latest epochs that wrote, oldest first

@@ -24,7 +24,8 @@ public enum RulesVersion {
     /**
      * A process that has died is a loss of its instance, and no orderly leave. If an unelectable primary releases its
      * lease or lets it expire, the history keeps the reason that it has reported. A primary that checks in until its
-     * drain reaches the deadline has missed no check-in.
+     * drain reaches the deadline has missed no check-in. After a restore, checkpoints may still be old when an operator
+     * has corrected one.
      */
     V4(4);
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * Marks of a restore in the records of scheduled jobs, so that no run starts again that has finished after the backup.
  *
- * <p>The first write in a pool clears {@code may_be_old} for all its jobs. So clients also recognize a restore by an
+ * <p>The first write of a primary clears {@code may_be_old} for all its jobs. So clients also recognize a restore by an
  * epoch that is more than 2^32 above that of the record. Epochs follow the wall clock in microseconds, and rise by less
  * if the previous restore was less than 72 minutes ago. They can't be raised further: a later restore of an older backup
  * knows only the clock, and would grant lower ones (S2). So the epoch in the record is lowered instead.

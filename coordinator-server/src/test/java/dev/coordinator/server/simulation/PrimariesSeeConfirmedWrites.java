@@ -10,6 +10,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StateSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +48,9 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
                     valuesOf(update.pool()).clear();
                 }
                 write(update.pool(), update.values());
+                if (update.clear() || !step.after().rules().isAtLeast(RulesVersion.V4)) {
+                    written.add(update.pool());
+                }
             } else if (processed.command() instanceof Command.CheckIn checkIn
                     && checkIn.write().isPresent()) {
                 step.checkInResult().ifPresent(result -> checkWrite(step, checkIn, result));
@@ -77,6 +81,7 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
             lastSeqs.put(run, checkIn.seq());
             applied.add(write);
             write(checkIn.pool(), write.values());
+            written.add(checkIn.pool());
             coverageReport.count(CoverageItem.CHECKPOINTS_WRITTEN);
             coverageReport.count(CoverageItem.CHECKPOINTS_WITH_RELEASE, checkIn.release() ? 1 : 0);
         } else if (isConfirmed) {
@@ -115,7 +120,6 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
     }
 
     private void write(PoolName pool, Map<String, String> changes) {
-        written.add(pool);
         valuesOf(pool).putAll(changes);
         valuesOf(pool).values().removeIf(String::isEmpty);
     }
