@@ -430,7 +430,7 @@ public final class RaftNode implements ReplicatedLog {
                 failureDetector::connectionClosed,
                 currentLeader::recordContact,
                 () -> progressMonitor.progress().stalled(),
-                slowVotes::isSettling);
+                slowVotes);
         peers.registerOn(server);
         listen(settings.bind());
         sampler.start();

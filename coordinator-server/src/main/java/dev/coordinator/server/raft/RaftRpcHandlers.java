@@ -36,7 +36,7 @@ final class RaftRpcHandlers {
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
      * @param isStalled whether this node must refuse leadership
-     * @param isSettling whether this node must refuse pre-votes, see {@link SlowVotes}
+     * @param slowVotes learns of pre-votes, and says whether this node must refuse them
      */
     static void register(
             RpcServer server,
@@ -44,16 +44,19 @@ final class RaftRpcHandlers {
             Consumer<String> onConnectionClosed,
             Runnable onRequest,
             BooleanSupplier isStalled,
-            BooleanSupplier isSettling) {
+            SlowVotes slowVotes) {
         AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest);
         server.registerConnectionClosedEventListener(appends);
         server.registerProcessor(appends);
         server.registerProcessor(new RequestVoteRequestProcessor(executor) {
             @Override
             public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
-                // First, because it waits for a write in progress.
+                if (request.getPreVote()) {
+                    slowVotes.recordPreVoteOfRival(request);
+                }
+                // Before the check for settling, because it waits for a write in progress.
                 Message response = super.processRequest0(node, request, done);
-                return request.getPreVote() && response instanceof RequestVoteResponse vote && isSettling.getAsBoolean()
+                return request.getPreVote() && response instanceof RequestVoteResponse vote && slowVotes.isSettling()
                         ? vote.toBuilder().setGranted(false).build()
                         : response;
             }

@@ -3,11 +3,13 @@ package dev.coordinator.server.raft;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -15,16 +17,17 @@ import org.jspecify.annotations.Nullable;
  * Votes that wait for a slow disk, and for which an election waits. Thread-safe.
  *
  * <p>A voter syncs four times before it responds: a file and its folder, for the term and again for the vote. JRaft
- * gives that one election timeout. Two rules let a slower election end:
+ * gives that one election timeout. Three rules let a slower election end:
  *
  * <ul>
  *   <li>A candidate waits for the votes of the nodes that have responded to its pre-vote. It doesn't wait for silent
  *       nodes, such as a frozen leader.
  *   <li>After a slow write of term or vote, a node neither starts nor supports another election for one timeout. Its
  *       timer has expired during the write, before the winner could send a heartbeat.
+ *   <li>A node doesn't stand against one that is still writing its own vote: see {@link RivalCandidates}.
  * </ul>
  *
- * <p>Neither rule applies with fast disks. They only delay elections, so they don't affect Raft's safety.
+ * <p>No rule applies with fast disks. They only delay elections, so they don't affect Raft's safety.
  */
 final class SlowVotes implements PeerClient.Interceptor {
 
@@ -36,6 +39,7 @@ final class SlowVotes implements PeerClient.Interceptor {
 
     private final Duration electionTimeout;
     private final Time time;
+    private final RivalCandidates rivals;
 
     /** By peer, the term of its pre-vote request that has no response. */
     private final Map<String, Long> silent = new HashMap<>();
@@ -49,6 +53,7 @@ final class SlowVotes implements PeerClient.Interceptor {
     SlowVotes(Duration electionTimeout, Time time) {
         this.electionTimeout = electionTimeout;
         this.time = time;
+        rivals = new RivalCandidates(electionTimeout, time);
         settledAtNanos = time.nanoTime();
     }
 
@@ -62,6 +67,11 @@ final class SlowVotes implements PeerClient.Interceptor {
     /** Whether the election for which this node has just written its term or vote needs more time. */
     synchronized boolean isSettling() {
         return time.nanoTime() - settledAtNanos < 0;
+    }
+
+    /** Records that another node asks for a pre-vote. */
+    void recordPreVoteOfRival(RequestVoteRequest request) {
+        rivals.recordRequest(request.getServerId(), request.getTerm());
     }
 
     /** Records a write of term and vote that has just ended. */
@@ -122,7 +132,13 @@ final class SlowVotes implements PeerClient.Interceptor {
         public void complete(@Nullable Object response, @Nullable Throwable failure) {
             if (request.getPreVote()) {
                 recordEnd(request, failure == null);
-                callback.complete(response, failure);
+                // A node that is in that term already ends this node's attempt. It stays a rival until then.
+                boolean isInTerm = response instanceof RequestVoteResponse vote && vote.getTerm() >= request.getTerm();
+                if (failure == null && !isInTerm) {
+                    countUnlessARivalIsSilent(response);
+                } else {
+                    callback.complete(response, failure);
+                }
                 return;
             }
             try {
@@ -130,6 +146,19 @@ final class SlowVotes implements PeerClient.Interceptor {
             } finally {
                 recordEnd(request, failure == null);
             }
+        }
+
+        private void countUnlessARivalIsSilent(@Nullable Object response) {
+            CompletableFuture<Boolean> mayCount = rivals.recordResponse(request.getPeerId(), request.getTerm());
+            if (mayCount.getNow(false)) {
+                callback.complete(response, null);
+                return;
+            }
+            var unused = mayCount.thenAcceptAsync(
+                    counts -> callback.complete(
+                            counts ? response : null,
+                            counts ? null : new RemotingException("another node may be a candidate already")),
+                    executor());
         }
 
         @Override
