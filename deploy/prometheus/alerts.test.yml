@@ -487,6 +487,24 @@ tests:
           - {labels: '{alertname="CoordinatorJobsOverdue"}', value: 1}
           - {labels: '{alertname="CoordinatorJobRunsNotDone", kind="interrupted"}', value: 1}
 
+  # Crashes that agents report count as lost primaries; orderly leaves don't.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_pool_changes_total{job="coordinator", instance="n1", kind="vacated", cause="left"}'
+        values: '0+5x30'
+      - series: 'coordinator_pool_changes_total{job="coordinator", instance="n1", kind="vacated", cause="process_died"}'
+        values: '0x10 0+2x19'
+      - series: 'coordinator_pools{job="coordinator", instance="n1", state="held"}'
+        values: '40x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="CoordinatorPrimariesLost"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertname="CoordinatorPrimariesLost"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorPrimariesLost"}', value: 1}
+
   # Three lost primaries in forty pools cause an alert, two in a hundred don't.
   - interval: 15s
     input_series:
