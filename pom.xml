@@ -589,6 +589,7 @@
                     <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
                     <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
                     <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
+                    <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
                   </excludes>
                   <onlyModified>true</onlyModified>
                   <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
