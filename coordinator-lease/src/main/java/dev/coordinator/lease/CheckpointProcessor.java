@@ -52,13 +52,8 @@ final class CheckpointProcessor {
         if (rejection.isPresent()) {
             return CheckInExtras.NONE.withWrite(rejection.get());
         }
-        store(
-                pool,
-                after,
-                write.epoch(),
-                context.idAllocator().lastEpoch(),
-                before.announcedUntil(),
-                before.receiptsWith(receipt));
+        long clusterEpoch = context.idAllocator().lastEpoch();
+        store(pool, after, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
         return CheckInExtras.NONE.withWrite(CheckpointResult.CONFIRMED).withCheckpoints(view(pool));
     }
 
