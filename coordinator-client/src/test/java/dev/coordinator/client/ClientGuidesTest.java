@@ -29,15 +29,27 @@ final class ClientGuidesTest {
                 CODE.matcher(Files.readString(GUIDES.resolve(page))).results().toList();
         assertThat(blocks).isNotEmpty();
         for (MatchResult block : blocks) {
-            assertThat(block.group(1)).as(block.group(2)).isNotNull();
-            List<String> file = Files.readAllLines(ROOT.resolve(block.group(1)));
-            int length = (int) block.group(2).lines().count();
-            assertThat(IntStream.rangeClosed(0, file.size() - length)
-                            .mapToObj(first -> String.join("\n", file.subList(first, first + length)))
-                            .map(lines -> lines.stripIndent() + "\n"))
-                    .as("%s should contain\n%s", block.group(1), block.group(2))
-                    .contains(block.group(2));
+            assertPartOfItsFile(block);
         }
+    }
+
+    @Test
+    void firstExampleForGoIsPartOfATestedFile() throws IOException {
+        assertPartOfItsFile(CODE.matcher(Files.readString(GUIDES.resolve("go.md")))
+                .results()
+                .findFirst()
+                .orElseThrow());
+    }
+
+    private static void assertPartOfItsFile(MatchResult block) throws IOException {
+        assertThat(block.group(1)).as(block.group(2)).isNotNull();
+        List<String> file = Files.readAllLines(ROOT.resolve(block.group(1)));
+        int length = (int) block.group(2).lines().count();
+        assertThat(IntStream.rangeClosed(0, file.size() - length)
+                        .mapToObj(first -> String.join("\n", file.subList(first, first + length)))
+                        .map(lines -> lines.stripIndent() + "\n"))
+                .as("%s should contain\n%s", block.group(1), block.group(2))
+                .contains(block.group(2));
     }
 
     /** {@link ClientsTest} checks that the four clients pass them. */

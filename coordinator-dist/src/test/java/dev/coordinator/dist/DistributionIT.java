@@ -78,7 +78,8 @@ final class DistributionIT {
             }
         }
 
-        assertThat(libraries).hasSize(8).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
+        // RocksDB, BoringSSL, epoll and JNA for the node, and JNA for coordctl.
+        assertThat(libraries).hasSize(10).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
     }
 
     @Test
