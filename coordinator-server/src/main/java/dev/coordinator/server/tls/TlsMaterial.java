@@ -13,14 +13,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -123,24 +126,40 @@ record TlsMaterial(
                     + " intermediate certificates to the node's");
         }
         try {
-            trustManager(valid).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            trustManagerAt(now, valid).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return Optional.empty();
         } catch (GeneralSecurityException | IOException rejected) {
             return Optional.of(String.valueOf(Throwables.getRootCause(rejected).getMessage()));
         }
     }
 
-    /** The JDK's check of certificates against these authorities. */
+    /** The JDK's check of certificates against these authorities, at the time of the machine's clock. */
     static X509ExtendedTrustManager trustManager(List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(trustStore(authorities));
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    /** The same check at a given time. */
+    private static X509ExtendedTrustManager trustManagerAt(Instant now, List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        PKIXBuilderParameters parameters = new PKIXBuilderParameters(trustStore(authorities), null);
+        parameters.setDate(Date.from(now));
+        // As in the JDK's default trust manager.
+        parameters.setRevocationEnabled(false);
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(new CertPathTrustManagerParameters(parameters));
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    private static KeyStore trustStore(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (X509Certificate each : authorities) {
             store.setCertificateEntry(Integer.toString(store.size()), each);
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        return store;
     }
 
     X509Certificate certificate() {
