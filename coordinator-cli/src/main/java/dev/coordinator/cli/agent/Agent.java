@@ -3,13 +3,17 @@ package dev.coordinator.cli.agent;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.coordinator.cli.agent.AgentListeners.ListenAddresses;
+import dev.coordinator.cli.agent.SharedSession.SessionEventListener;
 import dev.coordinator.cli.connection.EventLoopTimer;
 import dev.coordinator.cli.cycle.NodeCalls;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.gateway.http.LocalRoute;
+import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.Nudge;
+import dev.coordinator.v1.NudgeReason;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -51,7 +55,8 @@ final class Agent implements AutoCloseable {
         nodeCalls =
                 new UpstreamCalls(time, upstreamConnection, upstream.timeout().plus(GRACE));
         sessions = new LocalSessions(loop);
-        session = new SharedSession(timer, upstreamConnection, sessions);
+        LongPolls longPolls = new PoolWatches(timer, upstreamConnection).longPolls();
+        session = new SharedSession(timer, upstreamConnection, sessionListener(sessions, longPolls));
         AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
         processWatches = new ProcessWatches(monitor, timer, upstreamConnection, reporter);
         listeners = AgentListeners.open(
@@ -59,7 +64,7 @@ final class Agent implements AutoCloseable {
                 addresses,
                 loops.withUnixConnectionListener(processWatches::connected),
                 new CallRouter(lease, upstreamConnection, new ProcessWatchInterceptor(processWatches)),
-                new PoolWatches(timer, upstreamConnection).longPolls(),
+                longPolls,
                 healthRoutes(upstreamConnection));
     }
 
@@ -98,6 +103,24 @@ final class Agent implements AutoCloseable {
             loops.stop(STOP_MILLIS);
             throw e;
         }
+    }
+
+    /** A nudge reaches the agent sooner than the watch of its pool, so it also ends the long poll of a successor. */
+    private static SessionEventListener sessionListener(LocalSessions sessions, LongPolls longPolls) {
+        return new SessionEventListener() {
+            @Override
+            public void onNudge(Nudge nudge) {
+                sessions.onNudge(nudge);
+                if (nudge.getReason() == NudgeReason.NUDGE_REASON_DESIGNATED) {
+                    longPolls.designated(nudge.getPool(), nudge.getInstanceId(), Long.MAX_VALUE);
+                }
+            }
+
+            @Override
+            public void onSessionEnded() {
+                sessions.onSessionEnded();
+            }
+        };
     }
 
     /** Health routes, the same as those of a node: /livez for restarts, /readyz for load balancing. */

@@ -25,8 +25,10 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Nudge;
+import dev.coordinator.v1.NudgeReason;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.ProcessIdentity;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
@@ -144,6 +146,30 @@ final class AgentTest {
 
         advanceUntilMessage("has exited: ended its lease, epoch 5");
         assertThat(leaves).extracting(LeaveRequest::getIncarnation).containsOnly(9L);
+    }
+
+    @Test
+    void theNudgeOfADesignatedInstanceEndsItsLongPoll() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster((request, down) -> {
+            down.onNext(FakeCluster.standby(request).toBuilder()
+                    .mergeCheckIn(CheckInResponse.newBuilder()
+                            .setPrimary(Primary.newBuilder().setInstanceId("a"))
+                            .build())
+                    .build());
+            down.onNext(SessionResponse.newBuilder()
+                    .setNudge(Nudge.newBuilder()
+                            .setPool("billing")
+                            .setInstanceId("b")
+                            .setReason(NudgeReason.NUDGE_REASON_DESIGNATED))
+                    .build());
+        }));
+
+        HttpResponse<String> called =
+                post(agent(cluster.node.address()), "/v1/pools/billing/instances/b:checkIn?wait=60s");
+
+        assertThat(called.body())
+                .contains("ROLE_STANDBY", "\"nextCheckInMs\":\"50\"")
+                .doesNotContain("\"primary\"");
     }
 
     private void advanceUntilMessage(String text) {

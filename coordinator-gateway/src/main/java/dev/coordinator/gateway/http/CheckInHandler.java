@@ -18,9 +18,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,7 @@ final class CheckInHandler implements Route.Handler {
     private final Channel channel;
     private final LongPolls longPolls;
     private final RpcHandler plain;
+    private final AwaitedInstances awaited = new AwaitedInstances();
 
     CheckInHandler(RpcRoute rpcRoute, Channel channel, LongPolls longPolls) {
         this.rpcRoute = rpcRoute;
@@ -97,7 +100,8 @@ final class CheckInHandler implements Route.Handler {
         void begin() {
             longPolls.add(longPoll);
             Metadata headers = CallerHeaders.of(gatewayRequest);
-            if (maxWaitMillis >= PATIENT_MILLIS && isRoutine(checkIn)) {
+            boolean isAwaited = awaited.remove(checkIn);
+            if (maxWaitMillis >= PATIENT_MILLIS && isRoutine(checkIn) && !isAwaited) {
                 headers.put(CallerHeaders.PATIENT, "");
             }
             Runnable cancel = RpcHandler.call(
@@ -142,10 +146,16 @@ final class CheckInHandler implements Route.Handler {
         /**
          * Reads the pool again after a change. This node has already applied that change, unless the node is stopping
          * or has missed changes. In that case the state may be older than the check-in, whose own response is then
-         * sent; likewise if the pool can't be read or doesn't exist.
+         * sent; likewise if the pool can't be read or doesn't exist. A standby that is known to be designated needs no
+         * read: its next check-in returns the state.
          */
         private void poolChanged(CheckInResponse response) {
             if (isFinished) {
+                return;
+            }
+            if (response.getRole() == Role.ROLE_STANDBY && longPoll.wasDesignatedFrom(response.getLogIndex())) {
+                awaited.add(checkIn);
+                finish(json(LongPollResponse.whenDesignated(response)));
                 return;
             }
             stopWaiting();
@@ -166,6 +176,9 @@ final class CheckInHandler implements Route.Handler {
         }
 
         private GatewayResponse longPollResponse(CheckInResponse response, GetPoolResponse read) {
+            if (read.getPool().getDesignated().equals(checkIn.getInstanceId())) {
+                awaited.add(checkIn);
+            }
             return json(
                     read.getLogIndex() < response.getLogIndex()
                             ? LongPollResponse.whenUnknown(response, jitterMillis())
@@ -185,6 +198,33 @@ final class CheckInHandler implements Route.Handler {
             isFinished = true;
             longPolls.remove(longPoll);
             timer.ifPresent(running -> running.cancel(false));
+        }
+    }
+
+    /**
+     * Designated instances whose long poll has returned. Their pool has no primary until their next check-in, so that
+     * one must not wait to share a commit. Forgets the oldest ones. Thread-safe.
+     */
+    private static final class AwaitedInstances {
+
+        private static final int MAX_INSTANCES = 4096;
+
+        private final Set<List<String>> poolsAndInstances = new LinkedHashSet<>();
+
+        synchronized void add(CheckInRequest checkIn) {
+            poolsAndInstances.add(key(checkIn));
+            if (poolsAndInstances.size() > MAX_INSTANCES) {
+                poolsAndInstances.remove(poolsAndInstances.iterator().next());
+            }
+        }
+
+        /** Returns whether the instance was awaited. */
+        synchronized boolean remove(CheckInRequest checkIn) {
+            return poolsAndInstances.remove(key(checkIn));
+        }
+
+        private static List<String> key(CheckInRequest checkIn) {
+            return List.of(checkIn.getPool(), checkIn.getInstanceId());
         }
     }
 
@@ -236,6 +276,15 @@ final class CheckInHandler implements Route.Handler {
         static CheckInResponse whenUnknown(CheckInResponse response, int jitterMillis) {
             return response.toBuilder()
                     .setNextCheckInMs(Math.min(response.getNextCheckInMs(), MIN_DELAY_MILLIS + jitterMillis))
+                    .build();
+        }
+
+        /** Returns the response to a standby that was designated, so that its pool has no primary. */
+        static CheckInResponse whenDesignated(CheckInResponse response) {
+            return response.toBuilder()
+                    .setNextCheckInMs(MIN_DELAY_MILLIS)
+                    .clearPrimary()
+                    .clearReason()
                     .build();
         }
 

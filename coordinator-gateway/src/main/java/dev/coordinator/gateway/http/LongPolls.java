@@ -51,6 +51,20 @@ public final class LongPolls {
         });
     }
 
+    /**
+     * An instance was designated, and should check in at once. This news is faster than {@link #poolChanged}: a follower
+     * applies a change only when the leader's next entry or heartbeat has arrived.
+     *
+     * @param logIndex of the change; {@link Long#MAX_VALUE} if it is unknown
+     */
+    public void designated(String pool, String instance, long logIndex) {
+        byPool.getOrDefault(pool, Set.of()).forEach(longPoll -> {
+            if (longPoll.instance().equals(instance)) {
+                longPoll.designated(logIndex);
+            }
+        });
+    }
+
     /** Changes of this pool may have been missed: its long polls must read it again. */
     public void changesMissed(String pool) {
         byPool.getOrDefault(pool, Set.of()).forEach(longPoll -> longPoll.changed(Long.MAX_VALUE));
@@ -146,6 +160,7 @@ public final class LongPolls {
         private final String pool;
         private final String instance;
         private final AtomicLong latest = new AtomicLong(-1);
+        private final AtomicLong latestDesignation = new AtomicLong(-1);
         private volatile Runnable wake = () -> {};
 
         LongPoll(String pool, String instance) {
@@ -165,6 +180,16 @@ public final class LongPolls {
         void changed(long logIndex) {
             latest.accumulateAndGet(logIndex, Math::max);
             wake.run();
+        }
+
+        /** The instance was designated at {@code logIndex}. */
+        void designated(long logIndex) {
+            latestDesignation.accumulateAndGet(logIndex, Math::max);
+            changed(logIndex);
+        }
+
+        boolean wasDesignatedFrom(long logIndex) {
+            return latestDesignation.get() >= logIndex;
         }
 
         /**

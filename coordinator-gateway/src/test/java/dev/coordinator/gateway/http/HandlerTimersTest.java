@@ -30,13 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a long poll and a watch respond if nothing changes. */
+/** When a long poll and a watch respond. */
 final class HandlerTimersTest {
 
     private static final Duration MILLISECOND = Duration.ofMillis(1);
 
     private final ManualTime time = new ManualTime();
     private final EmbeddedChannel connection = new EmbeddedChannel();
+    private final LongPolls longPolls = new LongPolls();
     private final RecordingChannel calls = new RecordingChannel();
 
     @BeforeEach
@@ -48,7 +49,7 @@ final class HandlerTimersTest {
                         route.path(),
                         route.isStream()
                                 ? new WatchHandler(route, calls, time)
-                                : new CheckInHandler(route, calls, new LongPolls())))
+                                : new CheckInHandler(route, calls, longPolls)))
                 .toList());
         connection.freezeTime();
         HttpGateway.assemble(
@@ -82,6 +83,24 @@ final class HandlerTimersTest {
                 .startsWith("HTTP/1.1 200")
                 .contains("ROLE_STANDBY")
                 .contains("\"nextCheckInMs\":\"" + nextCheckInMillis + "\"");
+    }
+
+    @Test
+    void onlyANewDesignationOfItsInstanceEndsALongPollAtOnceAndWithoutARead() {
+        send("POST /v1/pools/orders/instances/b:checkIn?wait=60s");
+        calls.respond(CheckInResponse.newBuilder()
+                .setRole(Role.ROLE_STANDBY)
+                .setNextCheckInMs(30_000)
+                .setLogIndex(7)
+                .build());
+
+        longPolls.designated("orders", "b", 6);
+        longPolls.designated("orders", "c", 8);
+        longPolls.designated("bills", "b", 8);
+        assertThat(receivedAfter(Duration.ZERO)).isEmpty();
+
+        longPolls.designated("orders", "b", 8);
+        assertThat(receivedAfter(Duration.ZERO)).contains("ROLE_STANDBY", "\"nextCheckInMs\":\"50\"");
     }
 
     @Test

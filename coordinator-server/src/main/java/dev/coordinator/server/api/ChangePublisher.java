@@ -44,6 +44,11 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
     @Override
     public void announced(long logIndex, List<Change> changes) {
         nudges.publish(logIndex, changes);
+        for (Change change : changes) {
+            if (change.kind() == Change.ChangeKind.DESIGNATED) {
+                change.to().ifPresent(to -> longPolls.designated(change.pool().value(), to.value(), logIndex));
+            }
+        }
     }
 
     @Override

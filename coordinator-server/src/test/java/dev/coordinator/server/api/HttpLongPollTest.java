@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -98,6 +103,43 @@ final class HttpLongPollTest {
         assertThat(number(called, "leaseValidMs")).isZero();
         assertThat(number(called, "nextCheckInMs")).isBetween(50L, 500L);
         assertThat(text(json(http.post(B + WAIT)), "role")).isEqualTo("ROLE_PRIMARY");
+    }
+
+    @Test
+    void onlyTheNextCheckInOfADesignatedInstanceSharesNoCommit() throws Exception {
+        CompletableFuture<JsonObject> waiting = sendWaiting(B);
+        http.post(A, "{\"release\": true}");
+        waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+        http.post(B + WAIT);
+        assertThat(node.log.wasUrgent).isTrue();
+
+        http.post(B + WAIT, "{\"holdingEpoch\": \"0\"}");
+        assertThat(node.log.wasUrgent).isFalse();
+    }
+
+    @Test
+    void announcedDesignationEndsTheWaitBeforeThisNodeHasAppliedIt() throws Exception {
+        CompletableFuture<JsonObject> waiting = sendWaiting(B);
+        Change designation = new Change(
+                new PoolName("orders"),
+                Change.ChangeKind.DESIGNATED,
+                Trigger.NONE,
+                Optional.empty(),
+                Optional.of(new InstanceId("b")),
+                0,
+                0,
+                0,
+                List.of());
+
+        node.changes.announced(1_000, List.of(designation));
+
+        JsonObject called = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(text(called, "role")).isEqualTo("ROLE_STANDBY");
+        assertThat(called.has("primary")).isFalse();
+        assertThat(number(called, "nextCheckInMs")).isEqualTo(50);
+        http.post(B + "?wait=5s", "{\"holdingEpoch\": \"99\"}");
+        assertThat(node.log.wasUrgent).isTrue();
     }
 
     @Test
