@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // localFileSystems are those whose locks and inodes belong to this kernel alone, by their magic numbers.
@@ -38,7 +39,7 @@ func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, e
 		return nil, err
 	}
 	var file syscall.Stat_t
-	if err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
+	if err = lockAfterExit(lock); errors.Is(err, syscall.EWOULDBLOCK) {
 		err = fmt.Errorf("%w: %s. Stop it first, or give each process its own instance id", ErrStateDirLocked, lock.Name())
 	} else if err == nil {
 		err = syscall.Fstat(int(lock.Fd()), &file)
@@ -55,4 +56,15 @@ func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, e
 		return nil, err
 	}
 	return state, nil
+}
+
+// lockAfterExit waits up to two seconds for the lock, because a killed process keeps it until its memory is freed.
+func lockAfterExit(file *os.File) error {
+	for attempt := 0; ; attempt++ {
+		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if !errors.Is(err, syscall.EWOULDBLOCK) || attempt == 200 {
+			return err
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
 }
