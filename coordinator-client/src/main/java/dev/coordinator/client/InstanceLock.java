@@ -4,7 +4,6 @@ import dev.coordinator.client.internal.StateProof;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,23 +21,24 @@ import java.util.concurrent.ConcurrentHashMap;
  * <li>Another membership in this JVM, perhaps of another class loader, would open the file and close it again. So it
  * must first lock a guard file, for which the JVM's own table of locks rejects it.
  * <li>The garbage collector closes files that are unreachable. So {@link #HELD} keeps them.
- * <li>An interrupt closes a channel that is in use. So the file is read and written without its channel.
- * <li>The application may read the file, for example in a backup. So the file names its holder until {@link #unlock}, and
- * the lock isn't given to another process while that holder is seen to be alive.
+ * <li>An interrupt closes a channel that is in use. So the channel isn't used after it is locked.
+ * <li>The application may read the file, for example in a backup. So the holder also listens on a {@link HolderSocket},
+ * and the lock isn't given to another process while it does.
  * </ul>
  */
 final class InstanceLock {
 
     private static final Set<InstanceLock> HELD = ConcurrentHashMap.newKeySet();
-    private static final int MAX_HOLDER_BYTES = 256;
 
     private final RandomAccessFile guard;
     private final RandomAccessFile file;
+    private final HolderSocket socket;
     private final String fileId;
 
-    private InstanceLock(RandomAccessFile guard, RandomAccessFile file, String fileId) {
+    private InstanceLock(RandomAccessFile guard, RandomAccessFile file, HolderSocket socket, String fileId) {
         this.guard = guard;
         this.file = file;
+        this.socket = socket;
         this.fileId = fileId;
     }
 
@@ -67,16 +67,14 @@ final class InstanceLock {
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
         Optional<InstanceLock> lock = Optional.empty();
         try {
-            if (tryLock(file) && !namesLiveHolder(file, fileId)) {
+            if (tryLock(file)) {
                 // Java can't ask an open file for its inode, so the path is compared before and after.
                 if (!StateProof.fileId(path).equals(fileId)) {
                     throw new IOException(path + " was replaced while it was being locked");
                 }
-                file.setLength(0);
-                file.writeBytes(LinuxProcess.current()
-                        .map(process -> holderLine(process, fileId))
-                        .orElse(""));
-                lock = Optional.of(new InstanceLock(guard, file, fileId));
+                // The name of the lock file may be too long for a socket.
+                Path socket = path.resolveSibling("@java-" + Files.getAttribute(path, "unix:ino") + ".sock");
+                lock = HolderSocket.tryListen(socket).map(held -> new InstanceLock(guard, file, held, fileId));
             }
             return lock;
         } finally {
@@ -94,23 +92,6 @@ final class InstanceLock {
         }
     }
 
-    private static boolean namesLiveHolder(RandomAccessFile file, String fileId) throws IOException {
-        byte[] content = new byte[(int) Math.min(file.length(), MAX_HOLDER_BYTES)];
-        file.readFully(content);
-        String line = new String(content, StandardCharsets.ISO_8859_1);
-        String pid = line.split(" ", -1)[0];
-        return pid.matches("[0-9]{1,9}")
-                && LinuxProcess.withId(Long.parseLong(pid))
-                        .filter(process -> holderLine(process, fileId).equals(line))
-                        .isPresent();
-    }
-
-    /** Contains the id of the file and of the boot, so that it says nothing in a copy or after a reboot. */
-    private static String holderLine(LinuxProcess process, String fileId) {
-        return process.pid() + " " + process.startTicks() + " " + fileId + " "
-                + StateProof.bootId().orElse("") + "\n";
-    }
-
     /** Returns the device and the inode of the locked file. */
     String fileId() {
         return fileId;
@@ -119,7 +100,7 @@ final class InstanceLock {
     void unlock() throws IOException {
         try (guard;
                 file) {
-            file.setLength(0);
+            socket.close();
         } finally {
             HELD.remove(this);
         }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -136,11 +137,22 @@ class JavaCrashIT {
             Runtime.getRuntime().addShutdownHook(new Thread(client::close));
             Member member = Member.of(arguments[1], "a").endsWithProcess(true).stateDirectory(Path.of(arguments[2]));
             client.join(member).whilePrimary(epoch -> {
+                readLockFiles(Path.of(arguments[2]));
                 System.out.println("working in epoch " + epoch);
                 System.in.readAllBytes();
                 System.exit(EXIT_STATUS);
             });
             Thread.currentThread().join();
+        }
+
+        /** Does what a backup of the application's files would do. That ends the POSIX locks of this process. */
+        private static void readLockFiles(Path state) throws IOException {
+            try (Stream<Path> files = Files.walk(state)) {
+                for (Path file : files.filter(each -> each.toString().matches(".*[.](lock|guard)"))
+                        .toList()) {
+                    assertThat(Files.readAllBytes(file)).isEmpty();
+                }
+            }
         }
     }
 }
