@@ -47,7 +47,7 @@ func TestConformance(t *testing.T) {
 			run.machine.supersedes = each.Supersedes
 			if each.EndsWithProcess {
 				run.machine.nodes, run.machine.first = []string{"unix:/agent"}, "unix:/agent"
-				run.machine.declaration = processDeclaration{wanted: true, process: &processIdentity{7, 123}}
+				run.machine.declaration = processDeclaration{wanted: true, process: &processIdentity{7, 123, 45}}
 			}
 			run.poll()
 			for number, step := range each.Steps {

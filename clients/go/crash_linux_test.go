@@ -74,3 +74,12 @@ func TestJobHoldsTheLeaseAndIsSkippedOnAStandby(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestTheSocketOfAnAgentIsTriedFirst(t *testing.T) {
+	for incarnation := uint64(1); incarnation <= 20; incarnation++ {
+		nodes := []string{"http://n1", "http://n2", "unix:/agent", "http://n3"}
+		if first := newStateMachine(Member{}, nodes, incarnation, nil).first; first != "unix:/agent" {
+			t.Errorf("run %d begins at %s", incarnation, first)
+		}
+	}
+}

@@ -13,10 +13,15 @@ const (
 	oldAgents  = 10 * time.Minute // how long the process isn't declared after an agent has rejected that field
 )
 
+func isSocket(node string) bool {
+	return strings.HasPrefix(node, unixPrefix)
+}
+
 // processIdentity is this process as it sees itself. The agent compares it with the peer of its socket.
 type processIdentity struct {
-	Pid        int    `json:"pid"`
-	StartTicks uint64 `json:"startTicks,string"`
+	Pid          int    `json:"pid"`
+	StartTicks   uint64 `json:"startTicks,string"`
+	FirstMountID uint64 `json:"firstMountId"` // differs between containers
 }
 
 // currentProcess returns nil on a system without /proc.
@@ -32,7 +37,12 @@ func currentProcess() *processIdentity {
 	if err != nil {
 		return nil
 	}
-	return &processIdentity{os.Getpid(), ticks}
+	mounts, _ := os.ReadFile("/proc/self/mountinfo")
+	firstMountID, err := strconv.ParseUint(strings.SplitN(string(mounts), " ", 2)[0], 10, 32)
+	if err != nil {
+		return nil
+	}
+	return &processIdentity{os.Getpid(), ticks, firstMountID}
 }
 
 // processDeclaration is the state of Member.EndsWithProcess.
@@ -52,7 +62,7 @@ func (m *stateMachine) declareProcess(now time.Duration, r *request) {
 	case !m.declaration.wanted || now < m.declaration.resumesAt:
 	case m.declaration.process == nil:
 		m.notWatched("this system has no /proc, by which an agent could identify the process")
-	case !strings.HasPrefix(r.node, unixPrefix):
+	case !isSocket(r.node):
 		m.notWatched(r.node + " is not the socket of an agent, such as unix:/run/coordinator-agent/http.sock")
 	default:
 		r.body["endsWithProcess"] = m.declaration.process
@@ -81,7 +91,7 @@ func (m *stateMachine) notWatched(problem string) {
 
 // withSocketHint explains the response of an agent's socket for gRPC.
 func withSocketHint(node string, err error) error {
-	if strings.HasPrefix(node, unixPrefix) && (strings.HasSuffix(node, "/api.sock") || strings.Contains(err.Error(), "malformed HTTP")) {
+	if isSocket(node) && (strings.HasSuffix(node, "/api.sock") || strings.Contains(err.Error(), "malformed HTTP")) {
 		return errors.New(err.Error() + " (the Go client needs the agent's socket for HTTP, http.sock)")
 	}
 	return err

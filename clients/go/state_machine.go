@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"reflect"
 	"regexp"
+	"sort"
 	"strconv"
 	"strings"
 	"sync"
@@ -30,6 +31,7 @@ const (
 	maxRest       = 15 * time.Second
 	minReturn     = 2 * time.Minute // until the first node is tried again
 	maxReturn     = 10 * time.Minute
+	socketReturn  = time.Second // the same for the socket of an agent
 	returnTimeout = 2 * time.Second
 	oldNodes      = time.Minute // how long no lease is stated after a node has rejected that field
 	maxNotices    = 100
@@ -154,6 +156,8 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 	random := rand.New(rand.NewSource(int64(incarnation)))
 	nodes = append([]string{}, nodes...)
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	// Only an agent can watch the process.
+	sort.SliceStable(nodes, func(i, j int) bool { return isSocket(nodes[i]) && !isSocket(nodes[j]) })
 	return &stateMachine{
 		name:        m.Pool + "/" + m.Instance,
 		path:        "/v1/pools/" + url.PathEscape(m.Pool) + "/instances/" + url.PathEscape(m.Instance),
@@ -670,6 +674,9 @@ func (m *stateMachine) planReturn(now time.Duration, r *request) {
 	} else if m.returnAt == never || now >= m.returnAt {
 		m.returning = now >= m.returnAt
 		m.returnAt = now + m.between(minReturn, maxReturn)
+		if isSocket(m.first) { // until then, no agent watches the process
+			m.returnAt = now + socketReturn
+		}
 	}
 }
 

@@ -6,7 +6,7 @@ const { isSocket } = require('./endpoints.js');
 
 const OLD_AGENT = 600_000; // ms for which the field isn't sent after an agent has rejected it
 
-/** @typedef {{ pid: number, startTicks: string }} ProcessIdentity */
+/** @typedef {{ pid: number, startTicks: string, firstMountId: number }} ProcessIdentity */
 
 /**
  * Returns the field `endsWithProcess` of a check-in, or null if the system doesn't show when this process started.
@@ -18,7 +18,8 @@ function processIdentity(stat = '/proc/self/stat') {
   try {
     const text = readFileSync(stat, 'latin1');
     const startTicks = text.slice(text.lastIndexOf(')') + 2).split(' ')[19]; // the name may contain spaces and parentheses
-    return /^\d+$/.test(startTicks) ? { pid: process.pid, startTicks } : null;
+    const firstMountId = Number.parseInt(readFileSync('/proc/self/mountinfo', 'latin1'), 10); // differs between containers
+    return /^\d+$/.test(startTicks) && firstMountId >= 0 ? { pid: process.pid, startTicks, firstMountId } : null;
   } catch {
     return null;
   }

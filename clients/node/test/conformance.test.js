@@ -28,7 +28,7 @@ class Run {
     const endpoints = endsWithProcess ? ['unix:/run/agent/http.sock'] : nodes;
     this.machine = new MembershipStateMachine('billing', 'billing-1', endpoints, 5n, attributes, logger, progressDeadline);
     this.machine.supersedes = supersedes;
-    if (endsWithProcess) this.machine.processWatch = new ProcessWatch('billing', { pid: 7, startTicks: '123' }, logger);
+    if (endsWithProcess) this.machine.processWatch = new ProcessWatch('billing', { pid: 7, startTicks: '123', firstMountId: 45 }, logger);
     this.poll();
   }
 

@@ -62,7 +62,8 @@ test('a frozen process is superseded only after its death', linux, async (t) => 
   const { nextCheckIn, assertRefused, startProcess } = await setUp(t);
   const child = startProcess(), first = await nextCheckIn();
   const startTicks = readFileSync(`/proc/${child.pid}/stat`, 'latin1').split(') ')[1].split(' ')[19];
-  assert.deepEqual(first.endsWithProcess, { pid: child.pid, startTicks });
+  const firstMountId = Number(readFileSync(`/proc/${child.pid}/mountinfo`, 'latin1').split(' ')[0]);
+  assert.deepEqual(first.endsWithProcess, { pid: child.pid, startTicks, firstMountId });
   child.kill('SIGSTOP');
   await assertRefused();
   child.kill('SIGKILL');

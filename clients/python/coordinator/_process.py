@@ -28,7 +28,9 @@ def process_identity(stat: str = "/proc/self/stat") -> Optional[Dict[str, Any]]:
     try:
         with open(stat, "rb") as file:
             after_name = file.read().rpartition(b")")[2].split()  # the name may contain spaces and parentheses
-        return {"pid": os.getpid(), "startTicks": str(int(after_name[19]))}
+        with open("/proc/self/mountinfo", "rb") as file:
+            first_mount_id = int(file.readline().split()[0])  # differs between containers
+        return {"pid": os.getpid(), "startTicks": str(int(after_name[19])), "firstMountId": first_mount_id}
     except (OSError, ValueError, IndexError):
         return None
 

@@ -24,7 +24,8 @@ class Run:
         self.clock = LeaseClock(lambda: self.monotonic, lambda: self.uptime)
         self.log = mock.Mock()
         self.writes = []
-        watch = ProcessWatch("billing", {"pid": 7, "startTicks": "123"}, self.log) if ends_with_process else None
+        process = {"pid": 7, "startTicks": "123", "firstMountId": 45}
+        watch = ProcessWatch("billing", process, self.log) if ends_with_process else None
         self.machine = MembershipStateMachine(
             "billing", "billing-1", nodes or (SOCKETS if watch else NODES), 5, self.log, progress_deadline, supersedes, watch,
             leaseTtlMs=lease_ttl and str(lease_ttl * 1000),

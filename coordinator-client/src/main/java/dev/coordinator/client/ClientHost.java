@@ -26,6 +26,6 @@ record ClientHost(Supplier<Optional<LinuxProcess>> process, Predicate<Endpoint> 
 
     /** Returns the host of a client without a network, whose replacement of the cluster also plays the agent. */
     static ClientHost simulated(StateStore stateStore) {
-        return new ClientHost(() -> Optional.of(new LinuxProcess(1, 1)), endpoint -> true, stateStore);
+        return new ClientHost(() -> Optional.of(new LinuxProcess(1, 1, 1)), endpoint -> true, stateStore);
     }
 }

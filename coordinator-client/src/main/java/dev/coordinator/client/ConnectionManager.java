@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,8 @@ final class ConnectionManager implements ConnectionListener {
             MembershipCallbacks listener) {
         List<Endpoint> shuffled = new ArrayList<>(endpoints);
         Collections.shuffle(shuffled, random);
+        // Sockets first, because only an agent can watch the process.
+        shuffled.sort(Comparator.comparing(TcpEndpoint.class::isInstance));
         this.endpoints = List.copyOf(shuffled);
         this.outages = new OutageLog(this.endpoints);
         this.channelFactory = channelFactory;
@@ -125,7 +128,7 @@ final class ConnectionManager implements ConnectionListener {
         if (closed || endpoint().equals(endpoints.get(0))) {
             nextProbe = ClockDeadline.NEVER;
         } else if (nextProbe.equals(ClockDeadline.NEVER)) {
-            nextProbe = now.after(NodeProbe.pause(random));
+            nextProbe = now.after(endpoints.get(0) instanceof UnixEndpoint ? Duration.ZERO : NodeProbe.pause(random));
         } else if (now.isPast(nextProbe) && probed.isEmpty() && hasWorkingStream()) {
             nextProbe = ClockDeadline.NEVER;
             ManagedChannel channel = channelFactory.apply(endpoints.get(0));

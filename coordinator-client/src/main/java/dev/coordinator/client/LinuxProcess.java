@@ -8,41 +8,37 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Process as {@code /proc} shows it. An id can be reused, but not with the same start time.
+ * Process as {@code /proc} shows it. An id can be reused, but not with the same start time in the same container.
  *
  * @param startTicks when it started, in clock ticks since the boot
+ * @param firstMountId differs between containers
  */
-record LinuxProcess(long pid, long startTicks) {
+record LinuxProcess(long pid, long startTicks, int firstMountId) {
 
-    /** Positions of fields in {@code /proc/PID/stat}, counted from the one after the name of the command. */
-    private static final int STATE = 0;
-
+    /** Position in {@code /proc/self/stat}, counted from the field after the name of the command. */
     private static final int START_TICKS = 19;
 
     /** Returns this process; empty on a system without {@code /proc}. */
     static Optional<LinuxProcess> current() {
-        return read("self", ProcessHandle.current().pid());
-    }
-
-    /** Returns the process with this id; empty if there is none, or it has exited. */
-    static Optional<LinuxProcess> withId(long pid) {
-        return read(Long.toString(pid), pid);
-    }
-
-    private static Optional<LinuxProcess> read(String directory, long pid) {
-        try (InputStream stat = new FileInputStream("/proc/" + directory + "/stat")) {
-            return parse(pid, new String(stat.readAllBytes(), ISO_8859_1));
-        } catch (IOException e) {
+        try {
+            String stat = read("/proc/self/stat");
+            // The name of the command is in parentheses, and may itself contain spaces and parentheses.
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+            if (fields.length <= START_TICKS) {
+                return Optional.empty();
+            }
+            return Optional.of(new LinuxProcess(
+                    ProcessHandle.current().pid(),
+                    Long.parseLong(fields[START_TICKS]),
+                    Integer.parseInt(read("/proc/self/mountinfo").split(" ", 2)[0])));
+        } catch (IOException | NumberFormatException e) {
             return Optional.empty();
         }
     }
 
-    static Optional<LinuxProcess> parse(long pid, String stat) {
-        // The name of the command is in parentheses, and may itself contain spaces and parentheses.
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-        boolean isAlive = !fields[STATE].equals("Z") && !fields[STATE].equals("X");
-        return isAlive && fields.length > START_TICKS && fields[START_TICKS].matches("[0-9]{1,18}")
-                ? Optional.of(new LinuxProcess(pid, Long.parseLong(fields[START_TICKS])))
-                : Optional.empty();
+    private static String read(String file) throws IOException {
+        try (InputStream content = new FileInputStream(file)) {
+            return new String(content.readAllBytes(), ISO_8859_1);
+        }
     }
 }

@@ -58,7 +58,8 @@ final class RequestProtoMapper {
         checkIn.endsWith()
                 .ifPresent(process -> request.getEndsWithProcessBuilder()
                         .setPid((int) process.pid())
-                        .setStartTicks(process.startTicks()));
+                        .setStartTicks(process.startTicks())
+                        .setFirstMountId(process.firstMountId()));
         checkIn.write()
                 .ifPresent(write -> request.setCheckpointWrite(CheckpointWrite.newBuilder()
                         .setEpoch(write.epoch().number())

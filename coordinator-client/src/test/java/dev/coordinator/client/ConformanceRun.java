@@ -88,10 +88,11 @@ final class ConformanceRun {
             if (message.hasEndsWithProcess()) {
                 fields.put(
                         "endsWithProcess",
-                        "{\"pid\":%d,\"startTicks\":\"%d\"}"
+                        "{\"pid\":%d,\"startTicks\":\"%d\",\"firstMountId\":%d}"
                                 .formatted(
                                         message.getEndsWithProcess().getPid(),
-                                        message.getEndsWithProcess().getStartTicks()));
+                                        message.getEndsWithProcess().getStartTicks(),
+                                        message.getEndsWithProcess().getFirstMountId()));
             }
             if (message.getSupersedesCount() > 0) {
                 fields.put(
@@ -118,7 +119,7 @@ final class ConformanceRun {
         declared = new ReportedState(
                 Member.of("billing", "billing-1").leaseTtl(Duration.ofSeconds(conformanceCase.leaseTtlSeconds())),
                 Optional.empty());
-        declaration = Optional.of(new ProcessDeclaration(Optional.of(new LinuxProcess(7, 123)), unwatched::add))
+        declaration = Optional.of(new ProcessDeclaration(Optional.of(new LinuxProcess(7, 123, 45)), unwatched::add))
                 .filter(any -> conformanceCase.endsWithProcess());
         machine = new MembershipStateMachine(
                 declared, conformanceCase.supersedes(), new BackoffPolicy(Duration.ofSeconds(5), new Random(1)));

@@ -59,6 +59,27 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
         }
     }
 
+    @Test
+    void clientBeginsAtTheSocketOfAnAgent() {
+        List<Endpoint> endpoints = Endpoint.parseAll("n1,n2,unix:/run/agent/api.sock,n3");
+        try {
+            for (int seed = 0; seed < 20; seed++) {
+                ConnectionManager manager = new ConnectionManager(
+                        endpoints,
+                        new Random(seed),
+                        node -> {
+                            throw new AssertionError("connected to " + node);
+                        },
+                        loop,
+                        this);
+
+                assertThat(manager.endpoint()).isInstanceOf(UnixEndpoint.class);
+            }
+        } finally {
+            loop.shutdown();
+        }
+    }
+
     private int tenMinutesLater(ConnectionManager manager, AtomicInteger counter) throws Exception {
         nanos += Duration.ofMinutes(10).toNanos();
         LeaseTime now = new LeaseTime(nanos, nanos);

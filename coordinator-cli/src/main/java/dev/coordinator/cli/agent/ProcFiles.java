@@ -1,6 +1,7 @@
 package dev.coordinator.cli.agent;
 
 import dev.coordinator.v1.ProcessIdentity;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +45,22 @@ record ProcFiles(Path root) {
         long shiftNanos = bootOffsetNanos(process) - bootOffsetNanos(root.resolve("self"));
         long earliest = startTicks(process) + Math.floorDiv(shiftNanos, NANOS_PER_TICK);
         long latest = earliest + (shiftNanos % NANOS_PER_TICK == 0 ? 0 : 1);
-        return ownPid == stated.getPid() && earliest <= stated.getStartTicks() && stated.getStartTicks() <= latest;
+        return ownPid == stated.getPid()
+                && earliest <= stated.getStartTicks()
+                && stated.getStartTicks() <= latest
+                && firstMountId(process) == stated.getFirstMountId();
+    }
+
+    /** Tells containers apart. The id of a namespace would too, but only the user of a process may read that. */
+    private static int firstMountId(Path process) throws IOException {
+        Path file = process.resolve("mountinfo");
+        try (BufferedReader mounts = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
+            String first = mounts.readLine();
+            if (first == null) {
+                throw new IOException(file + " is empty");
+            }
+            return Integer.parseInt(words(first).get(0));
+        }
     }
 
     private static long startTicks(Path process) throws IOException {

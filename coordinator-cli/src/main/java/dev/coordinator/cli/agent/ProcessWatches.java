@@ -115,7 +115,9 @@ final class ProcessWatches implements AutoCloseable {
     }
 
     private static boolean isSame(ProcessIdentity one, ProcessIdentity other) {
-        return one.getPid() == other.getPid() && one.getStartTicks() == other.getStartTicks();
+        return one.getPid() == other.getPid()
+                && one.getStartTicks() == other.getStartTicks()
+                && one.getFirstMountId() == other.getFirstMountId();
     }
 
     private Admission startWatch(RunId run, ProcessIdentity stated, RequestSender sender) {
@@ -123,6 +125,7 @@ final class ProcessWatches implements AutoCloseable {
         ProcessIdentity identity = ProcessIdentity.newBuilder()
                 .setPid(stated.getPid())
                 .setStartTicks(stated.getStartTicks())
+                .setFirstMountId(stated.getFirstMountId())
                 .build();
         try {
             int pid = sender.pid()
@@ -178,7 +181,10 @@ final class ProcessWatches implements AutoCloseable {
             drop(watch);
             return;
         }
-        watch.credential = sender.credential();
+        // The report must never use the credential of another process.
+        if (watch.isConnectedBy(sender)) {
+            watch.credential = sender.credential();
+        }
         watch.lastSeenNanos = timer.time().nanoTime();
         if (response.getHandle() != 0) {
             byHandle.remove(watch.handle, watch);

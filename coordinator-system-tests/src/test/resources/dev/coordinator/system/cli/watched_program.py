@@ -31,11 +31,13 @@ class Instance:
             self.connect()
         with open("/proc/self/stat", "rb") as stat:
             start_ticks = stat.read().rpartition(b")")[2].split()[19].decode()
+        with open("/proc/self/mountinfo", "rb") as mounts:
+            first_mount_id = int(mounts.readline().split()[0])
         body = {
             "incarnation": str(self.incarnation),
             "seq": str(time.monotonic_ns()),  # It also rises across forks.
             "holdingEpoch": self.epoch,
-            "endsWithProcess": {"pid": os.getpid(), "startTicks": start_ticks},
+            "endsWithProcess": {"pid": os.getpid(), "startTicks": start_ticks, "firstMountId": first_mount_id},
         }
         self.connection.request("POST", self.route, json.dumps(body), {"Content-Type": "application/json"})
         response = self.connection.getresponse().read().decode().strip()
