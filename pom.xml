@@ -113,9 +113,10 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>benchmarks|console|faults|figures|fuzz|hostile|jobs|membership|model|mutants|peers|scale|screenshots|site|soak|upgrade</long.names>
+    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|membership|model|mutants|peers|scale|screenshots|site|soak|upgrade</long.names>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
+    <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
     <long.faults>${test.jit}</long.faults>
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
@@ -1050,6 +1051,7 @@
     <!-- Other spellings of the long runs: -DskipTests -Pfaults is -Plong -Drun=faults. -->
     <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip></properties></profile>
     <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip></properties></profile>
     <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip></properties></profile>
     <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip></properties></profile>
     <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip></properties></profile>

@@ -1,0 +1,7 @@
+module crash
+
+go 1.19
+
+require coordinator v1.0.0
+
+replace coordinator => ../../../../clients/go
