@@ -1,9 +1,11 @@
 import asyncio
 import atexit
+import builtins
 import inspect
 import math
 import os
 import random
+import sys
 import threading
 from contextlib import contextmanager, suppress
 from numbers import Real
@@ -230,7 +232,7 @@ class Member:
         return self
 
     def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
-        if self._process == this_process() and isinstance(error, Exception) and not self._machine.over:
+        if self._process == this_process() and error is not None and _is_failure(error) and not self._machine.over:
             self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
             with self._lock:  # the history of the pool names the error
                 grant = self._working
@@ -315,9 +317,7 @@ class Member:
     def close(self) -> None:
         """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in a thread that runs work."""
         if self._process == this_process() and threading.current_thread() in (self._worker, *self._callers):
-            with self._lock:
-                self._machine.leave(self._clock())
-                self._wake()
+            self._begin_to_leave()
         else:
             self._leave(math.inf)
 
@@ -426,14 +426,17 @@ class Member:
                     self._machine.set_unelectable(self._clock(), reason)
                     self._wake()
 
+    def _begin_to_leave(self) -> None:
+        with self._lock:
+            self._machine.leave(self._clock())
+            self._wake()
+
     def _leave(self, patience: float) -> None:
         """If the work doesn't stop in time, the lease isn't released but expires."""
         if self._process != this_process():
             return  # a fork has no part in the membership
         gives_up = self._clock() + patience
-        with self._lock:
-            self._machine.leave(self._clock())
-            self._wake()
+        self._begin_to_leave()
         while True:
             seen = self._changes.count
             with self._lock:
@@ -531,8 +534,9 @@ class Member:
                         stray = asyncio.CancelledError("the work, or something that it awaited, was cancelled by other code")
                 finally:
                     try:
-                        if not task.done():
-                            lease._grant.ask_to_stop(self._clock(), "CLOSED")
+                        # This task is cancelled. A check-in between the stop and the leave would get another epoch.
+                        if not task.done() and not lease.must_stop():
+                            self._begin_to_leave()
                         await self._cancel(task, lease._grant)
                     finally:
                         error = task.exception() if task.done() and not task.cancelled() else None
@@ -675,5 +679,16 @@ async def _call(work: Callable[[int], Awaitable[Any]], epoch: int) -> None:
     await work(epoch)
 
 
+def _is_failure(error: BaseException) -> bool:
+    """An exit status of 128 plus the number of a signal is a usual way to end on that signal."""
+    if isinstance(error, SystemExit):
+        return bool(error.code) and error.code not in range(129, 193)
+    return isinstance(error, Exception)
+
+
 def _describe(error: BaseException) -> str:
-    return "%s: %s" % (type(error).__name__, text_of(error))
+    """The text of a group, such as that of asyncio.TaskGroup, only counts its errors. So this adds the first one."""
+    text = "%s: %s" % (type(error).__name__, text_of(error))
+    if sys.version_info >= (3, 11) and isinstance(error, builtins.BaseExceptionGroup):
+        return text + ": " + _describe(error.exceptions[0])
+    return text

@@ -1,5 +1,6 @@
 """What an application can report and ask: without a cluster, and with the node at TEST_NODE_URL."""
 import asyncio
+import builtins
 import logging
 import os
 import queue
@@ -91,6 +92,46 @@ class StandaloneTest(LoggedTest):
             for _ in member:
                 raise OSError("no database")
         self.await_log("leaves the pool because of OSError: no database")
+
+    def test_exit_in_the_loop_is_a_failure_if_its_status_is_an_error(self) -> None:
+        for status in (None, 0, 143, 1, "no database"):
+            with self.assertRaises(SystemExit), Member("billing", "a", standalone=True) as member:
+                for _ in member:
+                    sys.exit(status)
+        self.await_log("because of SystemExit: no database")
+        failures = [line.split("SystemExit: ")[1] for line in self.lines if "because of SystemExit" in line]
+        self.assertEqual(failures, ["1", "no database"])
+
+    def test_failure_of_a_task_group_names_its_first_error(self) -> None:
+        if sys.version_info < (3, 11):
+            self.skipTest("this Python has no groups of exceptions")
+
+        async def work(_: int) -> None:
+            raise builtins.ExceptionGroup("batch", [OSError("no database")])
+
+        with self.assertRaisesRegex(Exception, "batch"):
+            asyncio.run(Member("billing", "a", standalone=True).run(work))
+        self.await_log("batch (1 sub-exception): OSError: no database")
+
+    def test_cancelled_run_leaves_without_taking_another_epoch(self) -> None:
+        member = Member("billing", "a", standalone=True)
+        leave = member.__exit__
+
+        def leave_late() -> None:
+            until(lambda: member.status.role == "CLOSED" or member._machine._highest > 1)
+            leave()
+
+        async def main() -> None:
+            async def work(_: int) -> None:
+                run.cancel()
+                await asyncio.sleep(PATIENCE)
+
+            run = asyncio.ensure_future(member.run(work))
+            await asyncio.wait({run})
+
+        with mock.patch.object(member, "__exit__", leave_late):
+            asyncio.run(main())
+        self.assertEqual((member.status.role, member._machine._highest), ("CLOSED", 1))
 
     def test_values_that_no_node_accepts_fail_at_once(self) -> None:
         invalid: List[Tuple[str, Dict[str, Any]]] = [
