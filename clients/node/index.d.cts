@@ -134,9 +134,9 @@ export class Member implements AsyncIterable<Lease> {
    * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
    * to the caller. It doesn't affect the lease.
    */
-  primaryOnly<Args extends unknown[], Result>(
-    job: (lease: Lease, ...args: Args) => Result,
-  ): (...args: Args) => Promise<Awaited<Result> | typeof SKIPPED | typeof STOPPED>;
+  primaryOnly<Args extends unknown[], Result, This = unknown>(
+    job: (this: This, lease: Lease, ...args: Args) => Result,
+  ): (this: This, ...args: Args) => Promise<Awaited<Result> | typeof SKIPPED | typeof STOPPED>;
   /**
    * Stops the work, releases the lease and ends the loop. Resolves when that is done; inside the work, at once.
    * For the body of a `for await` loop, it waits for ten seconds at most.

@@ -4,6 +4,7 @@
 const { createHash } = require('./builtins.js').crypto;
 
 const MAX_TEXT = 256;
+const MAX_CAUSES = 3;
 
 /**
  * @param {string} field
@@ -40,7 +41,7 @@ function checkedAttributes({ address, priority, labels }) {
     fields.priority = number;
   }
   if (labels != null) {
-    const entries = Object.entries(labels).sort();
+    const entries = (labels instanceof Map ? [...labels] : Object.entries(labels)).sort();
     check(entries.length <= 16, 'the number of labels', 'at most 16', entries.length);
     for (const [key, value] of entries) {
       check(/^[A-Za-z0-9._/-]{1,63}$/.test(key), 'the key of a label', '1 to 63 of [A-Za-z0-9._/-]', key);
@@ -65,12 +66,20 @@ function spreadPriority(pool, instance, priority) {
 }
 
 /**
+ * Returns the text of an error with its causes, because that of a failed connection or of fetch() names none.
+ *
  * @param {unknown} value
+ * @param {number} causes how many to add at most
  * @returns {string} also for an object without a prototype, or whose toString() throws
  */
-function textOf(value) {
+function textOf(value, causes = MAX_CAUSES) {
   try {
-    return String(value);
+    const { message, cause, errors } = Object(value);
+    const own = String(value);
+    const text = own === '[object Object]' && typeof message === 'string' ? message : own;
+    const inner = cause ?? (Array.isArray(errors) ? errors[0] : undefined);
+    const innerText = inner && causes ? textOf(inner, causes - 1) : '';
+    return text.includes(innerText) ? text : `${text}: ${innerText}`;
   } catch {
     return `unprintable ${typeof value}`;
   }

@@ -197,7 +197,7 @@ class Member {
    */
   async run(work = hold, options = {}) {
     const { retry = false } = options;
-    check(typeof work === 'function', 'the work', 'a function', work);
+    check(isPlainFunction(work), 'the work', 'a function, and no generator', work);
     if (work === hold && this.#hasDeadline) {
       throw new TypeError('a member without work must not set progressDeadlineMs: nothing reports progress between calls');
     }
@@ -223,9 +223,9 @@ class Member {
    * @returns {(...args: unknown[]) => Promise<unknown>}
    */
   primaryOnly(job) {
-    // The body of a generator would run after the call has returned, without the lease.
-    check(typeof job === 'function' && !/Generator/.test(job.constructor.name), 'the job', 'a function, and no generator', job);
-    return async (...args) => {
+    check(isPlainFunction(job), 'the job', 'a function, and no generator', job);
+    /** @type {(receiver: unknown, args: unknown[]) => Promise<unknown>} */
+    const call = async (receiver, args) => {
       if (!this.#started && !this.#warnedOfSkips) {
         this.#warnedOfSkips = true;
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
@@ -234,7 +234,7 @@ class Member {
       const { lease, grant } = this.#running;
       grant.calls++;
       try {
-        return await this.#callersLease.run(lease, job, lease, ...args);
+        return await this.#callersLease.run(lease, () => job.call(receiver, lease, ...args));
       } catch (error) {
         if (lease.mustStop() && isAbort(error)) return STOPPED;
         this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
@@ -243,6 +243,9 @@ class Member {
         this.#machine.callEnded(this.#clock(), grant);
         this.#wake();
       }
+    };
+    return /** @this {unknown} */ function (...args) {
+      return call(this, args); // The job may be a method.
     };
   }
 
@@ -434,6 +437,9 @@ class Member {
 
 /** @type {(lease: Lease) => Promise<unknown>} the work of a member that has only functions with primaryOnly */
 const hold = async ({ signal }) => signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve));
+
+/** @type {(value: unknown) => boolean} the body of a generator would run after the call has returned, without the lease */
+const isPlainFunction = (value) => typeof value === 'function' && !/Generator/.test(value.constructor.name);
 
 /** @type {(error: unknown) => boolean} */
 const isAbort = (error) => /** @type {Error | undefined} */ (error)?.name === 'AbortError';

@@ -41,6 +41,45 @@ test('a call runs only on the primary', async (t) => {
   assert.deepEqual([await epoch(), member.status.unelectableReason], [SKIPPED, 'unprintable object']);
 });
 
+test('a job may be a method', async (t) => {
+  const { member, start } = standalone(t);
+  await start();
+  const invoices = {
+    due: 7,
+    send: member.primaryOnly(/** @this {{ due: number }} */ function () {
+      return this.due;
+    }),
+  };
+  assert.equal(await invoices.send(), 7);
+});
+
+test('the reported text of an error names its cause', async (t) => {
+  const { member } = standalone(t);
+  const reported = (/** @type {unknown} */ error) => {
+    member.unelectable(/** @type {string} */ (error));
+    return member.status.unelectableReason;
+  };
+  const refused = new AggregateError([new Error('connect ECONNREFUSED')]), circular = new Error('again');
+  circular.cause = circular;
+  assert.equal(
+    reported(new TypeError('fetch failed', { cause: refused })),
+    'TypeError: fetch failed: AggregateError: Error: connect ECONNREFUSED');
+  assert.equal(reported({ code: '57P01', message: 'the database shuts down' }), 'the database shuts down');
+  assert.equal(reported(circular), 'Error: again');
+});
+
+test('a generator is refused as work, because its body would never run', async (t) => {
+  const generator = /** @type {() => never} */ (async function* () {});
+  await assert.rejects(standalone(t).member.run(generator), /no generator/);
+});
+
+test('labels in a Map are not dropped', async (t) => {
+  const { member, start } = standalone(t);
+  member.update({ labels: /** @type {never} */ (new Map([['zone', 'a']])) });
+  await start();
+  assert.deepEqual(member.primary?.labels, { zone: 'a' });
+});
+
 test('a shutdown waits for a call, and keeps its checkpoint', async (t) => {
   const { member, epoch, start, logs } = standalone(t);
   await start();
