@@ -26,3 +26,12 @@ func TestFailedWorkIsReportedBeforeTheInstanceLeaves(t *testing.T) {
 		t.Error(next.body)
 	}
 }
+
+func TestNilPointerAsTheErrorOfTheWorkIsReported(t *testing.T) {
+	machine := newStateMachine(Member{}, []string{"http://n1"}, 5, log.New(io.Discard, "", 0))
+	var failure *CheckpointError
+	machine.workEnded(0, &grant{epoch: 7, end: time.Minute, stalls: never}, failure)
+	if !strings.HasSuffix(machine.unfit, "has failed after 0.0 s: <nil>") {
+		t.Error(machine.unfit)
+	}
+}

@@ -416,7 +416,7 @@ func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
 	asked, lasted := g.mustStop(now), now-g.begin
 	how, why := "ended", ""
 	if failure != nil {
-		how, why = "failed", ": "+failure.Error()
+		how, why = "failed", fmt.Sprintf(": %v", failure) // survives an Error method that panics
 	} else if asked {
 		how = "stopped"
 	}
