@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Demo of Coordinator on one machine: builds it, starts three nodes and a pool, and shows a failover.
+# Demo of Coordinator on one machine: builds it, starts three nodes, an agent and a pool, and shows a failover.
 # Usage: deploy/quickstart.sh --help
 #
 # Needs Linux, bash 4, GNU coreutils, a JDK and Maven. /proc shows whether a process to be stopped belongs to the demo.
@@ -11,9 +11,10 @@ Usage: deploy/quickstart.sh [--dir DIR] [--port-base N] [--no-demo] [--no-build]
                             [--yes]
        deploy/quickstart.sh --stop | --clean [--dir DIR]
 
-Builds Coordinator, starts three nodes and a pool of three instances on this
-machine, and kills the primary and the leader to show a failover. The cluster
-keeps running. If it already runs, nodes that are down are started again.
+Builds Coordinator, and starts three nodes, an agent and a pool of three
+instances on this machine. Then it kills the primary and the leader to show a
+failover. The cluster keeps running. If it already runs, an agent or nodes that
+are down are started again.
 
   --dir DIR      Folder for configuration, data, logs and process ids.
                  Default: .quickstart in the source tree.
@@ -41,9 +42,14 @@ action=start
 
 nodes=(n1 n2 n3)
 instances=(instance-a instance-b instance-c)
-check_in_interval=1s
-# Short for a demo, but longer than an election on a busy machine.
-lease_ttl=8s
+# The lease is the default of all pools. The interval is shorter, so that the demo soon sees a renewal.
+lease_seconds=120
+check_in_interval=5s
+# For a machine on which a crash costs the whole lease: the shortest one about which `coordctl doctor` doesn't warn.
+short_lease_seconds=10
+short_check_in_interval=1s
+# The folder `run`, as the started processes see it. Its full name could be too long for a socket.
+sockets=/proc/self/cwd/run
 
 while (($#)); do
   case $1 in
@@ -118,9 +124,13 @@ now_millis() {
   date +%s%3N
 }
 
-# 3456 is "3.4 s".
+# 3456 is "3.4 s", and 78 is "0.07 s".
 seconds() {
-  printf '%d.%d s' $(($1 / 1000)) $(($1 % 1000 / 100))
+  if (($1 < 1000)); then
+    printf '0.%02d s' $(($1 / 10))
+  else
+    printf '%d.%d s' $(($1 / 1000)) $(($1 % 1000 / 100))
+  fi
 }
 
 # --- Processes, by recorded id ----------------------------------------------------------------------------------------
@@ -139,11 +149,12 @@ command_line() {
   { tr '\0' ' ' <"/proc/$1/cmdline"; } 2>/dev/null || true
 }
 
-# Text that only the command line of this demo's process contains.
+# Text that the command line of this demo's process contains.
 signature() {
   case $1 in
     n?) printf -- '--config %s' "$dir/$1.yaml" ;;
-    *) printf -- 'join demo %s --endpoints %s' "$1" "$endpoints" ;;
+    agent) printf -- 'agent --sockets %s --endpoints %s' "$sockets" "$endpoints" ;;
+    *) printf -- ' demo %s ' "$1" ;;
   esac
 }
 
@@ -214,12 +225,14 @@ stop_all() {
 
 stop_everything() {
   stop_all 6 "${instances[@]}"
-  stop_all 15 "${nodes[@]}"
+  stop_all 15 agent "${nodes[@]}"
 }
 
+killed_at=0
 kill_hard() {
   local pid
   pid=$(pid_of "$1") || fail "$1 has ended unexpectedly." "See $dir/log/$1.log"
+  killed_at=$(now_millis)
   kill -KILL "$pid"
 }
 
@@ -255,6 +268,15 @@ find_event() {
     if [[ $each =~ ^[0-9T:.-]+\ +$2(\ |$) ]]; then line=$each; fi
   done < <(log_since "$1")
   [[ -n $line ]]
+}
+
+# find_text NAME TEXT: sets `line` to the rest of the line, from this text on, if the process has logged it since its mark.
+find_text() {
+  local log
+  log=$(log_since "$1")
+  [[ $log == *"$2"* ]] || return 1
+  line=$2${log#*"$2"}
+  line=${line%%$'\n'*}
 }
 
 # --- Waiting, with timeouts -------------------------------------------------------------------------------------------
@@ -298,7 +320,7 @@ term=0
 reachable=0
 read_status() {
   local json
-  json=$(coordctl status -o json --timeout 2s 2>/dev/null) || return 1
+  json=$(coordctl status -o json --timeout 10s 2>/dev/null) || return 1
   [[ $json =~ \"leaderId\":\ *\"(n[123])\" ]] || return 1
   leader=${BASH_REMATCH[1]} reachable=0
   while [[ $json =~ \"(term)\":\ *\"([0-9]+)\"|\"reachable\":\ *true ]]; do
@@ -354,11 +376,6 @@ start_node() {
   COORDINATOR_JAVA_OPTS=$node_java_opts launch "$1" "$here/bin/coordinator-server" --config "$dir/$1.yaml"
 }
 
-start_instance() {
-  COORDCTL_JAVA_OPTS=$instance_java_opts launch "$1" \
-    "$here/bin/coordctl" join demo "$1" --endpoints "$endpoints" --address "process-of-$1"
-}
-
 start_nodes() {
   local node began
   step "Start three nodes"
@@ -368,11 +385,11 @@ start_nodes() {
     start_node "$node"
     say "$node  API 127.0.0.1:$(api_port "$node")  HTTP 127.0.0.1:$(($(api_port "$node") + 2))  process $(pid_of "$node" || printf '(ended)')"
   done
+  # By their logs, because each call of coordctl would take processor time from the starting nodes.
   for culprit in "${nodes[@]}"; do
-    await 180 "a leader" has_leader
-    ((reachable < ${#nodes[@]})) || break
+    await 180 "the start of $culprit" find_text "$culprit" event=started
   done
-  ((reachable == ${#nodes[@]})) || await 60 "a response of all nodes" all_respond
+  await 180 "a leader, and a response of all nodes" all_respond
   show "$leader became leader in term $term, $(seconds $(($(now_millis) - began))) after the start."
   culprit=
 }
@@ -389,8 +406,70 @@ start_nodes_again() {
     say "$node was restarted: process $(pid_of "$node" || printf '(ended)')"
   done
   culprit=${down[0]}
-  await 60 "a response of all nodes" all_respond
+  await 180 "a response of all nodes" all_respond
   culprit=
+}
+
+# --- The agent and the application ------------------------------------------------------------------------------------
+
+instance_endpoints=unix:$sockets/api.sock
+# Why no agent reports a crash; empty if one does.
+unwatched=
+
+start_agent() {
+  COORDCTL_JAVA_OPTS=$instance_java_opts launch agent "$here/bin/coordctl" agent --sockets "$sockets" --endpoints "$endpoints"
+  culprit=
+}
+
+agent_listens_or_has_ended() {
+  find_text agent "listening for gRPC" || ! runs agent
+}
+
+# The demo also works without an agent, for example on a file system without sockets.
+await_agent() {
+  await 60 "the agent listens" agent_listens_or_has_ended
+  if ! runs agent; then
+    instance_endpoints=$endpoints
+    unwatched="the agent has ended; see $dir/log/agent.log"
+  elif find_text agent "the agent can't watch processes"; then
+    unwatched=$line
+  fi
+}
+
+# Restarts the agent if it is down, and a running instance needs it.
+start_agent_again() {
+  local name pid
+  ! runs agent || return 0
+  for name in "${instances[@]}"; do
+    if pid=$(pid_of "$name") && [[ $(command_line "$pid") == *" $instance_endpoints"* ]]; then
+      start_agent
+      await_agent
+      say "The agent was restarted: process $(pid_of agent || printf '(ended)')"
+      return
+    fi
+  done
+}
+
+# coordctl.jar contains the Java client.
+client_jar=$tree/coordinator-cli/target/coordctl.jar
+
+compile_application() {
+  local javac said
+  javac=$(java_home_or_path javac)
+  [[ -n $javac ]] || fail "The demo needs a JDK, 17 or later." "Install one, or start only the nodes: --no-demo"
+  said=$("$javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$client_jar" -d "$dir/classes" \
+    "$tree/clients/examples/DemoInstance.java" 2>&1) || fail "Can't compile the application of the demo." "$said"
+}
+
+start_instance() {
+  # shellcheck disable=SC2206 # A list of words.
+  local archive options=(-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable $instance_java_opts)
+  # The class archive of coordctl shortens the start.
+  for archive in "${client_jar%.jar}"-*.jsa; do
+    if [[ -f $archive ]]; then options+=("-XX:SharedArchiveFile=$archive"); fi
+  done
+  launch "$1" "$(java_home_or_path java)" "${options[@]}" -Dio.netty.transport.noNative=true -Dslf4j.internal.verbosity=ERROR \
+    -cp "$client_jar:classes" DemoInstance demo "$1" "$instance_endpoints"
 }
 
 # --- The demo ---------------------------------------------------------------------------------------------------------
@@ -414,24 +493,55 @@ is_standby() {
   find_event "$1" STANDBY && [[ $line == *" primary=$primary epoch=$epoch"* ]]
 }
 
-# Whether the cluster reports the same primary and epoch as the instances.
-cluster_agrees() {
-  local json
-  json=$(coordctl pool demo -o json 2>/dev/null) || return 1
-  [[ $json =~ \"primary\":\ *\{[[:space:]]*\"instanceId\":\ *\"$primary\",[[:space:]]*\"epoch\":\ *\"$epoch\" ]]
+# renewed_after MILLIS: whether the cluster reports the same primary and epoch as the instances, and a lease that was
+# renewed after this time.
+renewed_after() {
+  local json asked
+  asked=$(now_millis)
+  json=$(coordctl pool demo -o json --timeout 30s 2>/dev/null) || return 1
+  [[ $json =~ \"primary\":\ *\{[[:space:]]*\"instanceId\":\ *\"$primary\",[[:space:]]*\"epoch\":\ *\"$epoch\" ]] || return 1
+  [[ $json =~ \"leaseRemainingMs\":\ *\"([0-9]+)\" ]] && ((asked + BASH_REMATCH[1] - lease_seconds * 1000 > $1))
+}
+
+# Like renewed_after, but ends the demo if an instance has logged a change of the primary since the marks.
+primary_continues_after() {
+  local name events
+  for name in "${instances[@]}"; do
+    # A standby may log the earlier change of the primary only now.
+    events='(PRIMARY|SUPERSEDED)'
+    [[ $name != "$primary" ]] || events='(PRIMARY|STANDBY|SUPERSEDED)'
+    if find_event "$name" "$events"; then
+      culprit=$name
+      fail "The primary changed with the leader." \
+        "On a busy machine, an election can last longer than a lease of $lease_seconds s." \
+        "Try again: deploy/quickstart.sh --stop, then start."
+    fi
+  done
+  renewed_after "$1"
 }
 
 show_start_of_demo() {
   local name said
-  step "Start three instances of the pool \"demo\""
-  say "They check in every $check_in_interval. The primary's lease lasts $lease_ttl."
-  said=$(coordctl pool set demo --check-in-interval "$check_in_interval" --lease-ttl "$lease_ttl" --timeout 10s 2>&1) ||
+  step "Start an agent, and three instances of the pool \"demo\""
+  start_agent
+  compile_application
+  await_agent
+  if [[ -z $unwatched ]]; then
+    say "The instances declare that their work ends with their process, so the agent watches them."
+    say "They check in every $check_in_interval. The primary's lease lasts $lease_seconds s, which is the default."
+  else
+    lease_seconds=$short_lease_seconds check_in_interval=$short_check_in_interval
+    say "On this machine, a crash costs the whole lease, because $unwatched."
+    say "The instances check in every $check_in_interval. The primary's lease lasts only $lease_seconds s, to keep the demo short."
+  fi
+  said=$(coordctl pool set demo --check-in-interval "$check_in_interval" --lease-ttl "${lease_seconds}s" --timeout 60s 2>&1) ||
     fail "The cluster rejected the settings of the pool." "$said"
   for name in "${instances[@]}"; do
     start_instance "$name"
   done
   culprit=${instances[0]}
-  await 60 "an instance becomes primary" has_primary
+  # If the machine was restarted during an earlier demo, its lease has to end first.
+  await 180 "an instance becomes primary" has_primary
   show "$primary is primary, epoch $epoch."
   for name in "${instances[@]}"; do
     culprit=$name
@@ -444,14 +554,22 @@ show_start_of_demo() {
 }
 
 show_failover() {
-  local killed=$primary before=$epoch at
+  local killed=$primary before=$epoch took
   step "Kill the primary: kill -9 $(pid_of "$primary" || true) ($primary)"
+  if [[ -z $unwatched ]] && find_text "$killed" "no agent watches this process"; then
+    say "$killed has warned: $line."
+  fi
   mark_logs
-  at=$(now_millis)
   kill_hard "$killed"
-  await 60 "another instance becomes primary" has_primary
-  show "$primary became primary $(seconds $(($(date -d "${line%% *}" +%s%3N) - at))) later, epoch $epoch."
-  say "The old lease had to end first, because $killed might have been alive."
+  await $((lease_seconds + 60)) "another instance becomes primary" has_primary
+  took=$(($(date -d "${line%% *}" +%s%3N) - killed_at))
+  show "$primary became primary $(seconds "$took") later, epoch $epoch. The lease lasts $lease_seconds s."
+  # Nothing else ends a lease that early.
+  if [[ -z $unwatched ]] && ((took < lease_seconds * 1000 / 2)); then
+    say "The kernel confirmed that $killed had exited, so the agent ended its lease."
+  else
+    say "The old lease had to end first. Without a report of the agent, $killed might have been alive."
+  fi
 
   step "Restart $killed"
   start_instance "$killed"
@@ -462,40 +580,22 @@ show_failover() {
 }
 
 show_leader_change() {
-  local killed at name events
+  local killed
   await 30 "a leader" has_leader
   killed=$leader
   step "Kill the leader of the cluster: kill -9 $(pid_of "$leader" || true) ($leader)"
   mark_logs
-  at=$(now_millis)
   kill_hard "$killed"
   await 60 "another leader" has_leader "$killed"
-  show "$leader became leader in term $term, within $(seconds $(($(now_millis) - at)))."
-  # Longer than the lease: without check-ins, it would have ended.
-  await 30 "a renewed lease" is_past $((at + 9000))
-  for name in "${instances[@]}"; do
-    # A standby may log the earlier change of the primary only now.
-    events='(PRIMARY|SUPERSEDED)'
-    [[ $name != "$primary" ]] || events='(PRIMARY|STANDBY|SUPERSEDED)'
-    if find_event "$name" "$events"; then
-      culprit=$name
-      fail "The primary changed with the leader." \
-        "On a busy machine, an election can last longer than a lease of $lease_ttl." \
-        "Try again: deploy/quickstart.sh --stop, then start."
-    fi
-  done
-  await 15 "the cluster reports $primary as primary in epoch $epoch" cluster_agrees
+  show "$leader became leader in term $term, within $(seconds $(($(now_millis) - killed_at)))."
+  await 60 "$primary renews its lease of epoch $epoch with the new leader" primary_continues_after "$(now_millis)"
   show "$primary is still primary in epoch $epoch. Its check-ins continued."
 
   step "Restart $killed"
   start_node "$killed"
-  await 60 "a response of $killed" all_respond
+  await 180 "a response of $killed" all_respond
   show "All ${#nodes[@]} nodes respond. $leader is the leader in term $term."
   culprit=
-}
-
-is_past() {
-  (($(now_millis) >= $1))
 }
 
 # --- Build and checks -------------------------------------------------------------------------------------------------
@@ -715,7 +815,7 @@ locked=no
 builder=
 
 leave() {
-  local status=$? name nodes_started=() instances_started=()
+  local status=$? name servers_started=() instances_started=()
   trap - EXIT INT TERM HUP
   set +e
   [[ -z $builder ]] || kill "$builder" 2>/dev/null
@@ -726,10 +826,10 @@ leave() {
     fi
     if ((${#started[@]})); then
       for name in "${started[@]}"; do
-        if [[ $name == n? ]]; then nodes_started+=("$name"); else instances_started+=("$name"); fi
+        if [[ $name == instance-* ]]; then instances_started+=("$name"); else servers_started+=("$name"); fi
       done
       stop_all 6 "${instances_started[@]}"
-      stop_all 10 "${nodes_started[@]}"
+      stop_all 10 "${servers_started[@]}"
       printf '\n  All started processes were stopped. The logs are in %s.\n' "$dir/log" >&2
     fi
     ((status != 0)) || status=1
@@ -751,6 +851,8 @@ show_next_steps() {
   printf '  %-32s %s\n' \
     "coordctl status" "nodes and leader" \
     "coordctl pool demo" "primary, its reason, and its successor" \
+    "coordctl history demo" "each change of the primary, and its cause" \
+    "coordctl doctor" "what needs attention" \
     "coordctl watch" "changes as they happen" \
     "coordctl join demo instance-d" "another instance, in this terminal"
   printf '  tail -f %q/instance-*.log\n' "$dir/log"
@@ -768,14 +870,15 @@ start() {
   lock
   alive=$(running "${nodes[@]}")
   if [[ -n $alive ]]; then
-    printf 'The cluster in %s already runs: %s\n\n' "$dir" "$alive$(running "${instances[@]}")"
+    printf 'The cluster in %s already runs: %s\n\n' "$dir" "$alive$(running agent "${instances[@]}")"
     start_nodes_again
+    start_agent_again
     coordctl status || true
     show_next_steps
     finished=yes
     return
   fi
-  stop_all 6 "${instances[@]}"
+  stop_everything
   printf 'Demo with three nodes. Its files are in %s\n' "$dir"
   began=$(now_millis)
   check_ports
@@ -799,11 +902,11 @@ stop() {
   fi
   choose_ports
   lock
-  if [[ -z $(running "${nodes[@]}" "${instances[@]}") ]]; then
+  if [[ -z $(running "${nodes[@]}" agent "${instances[@]}") ]]; then
     printf 'No process of %s runs.\n' "$dir"
     return
   fi
-  printf 'Stopping: %s\n' "$(running "${instances[@]}" "${nodes[@]}")"
+  printf 'Stopping: %s\n' "$(running "${instances[@]}" agent "${nodes[@]}")"
   stop_everything
   printf 'Stopped. The next start continues with the data in %s.\n' "$dir"
 }
@@ -818,7 +921,7 @@ clean() {
   lock
   stop_everything
   local left
-  left=$(running "${nodes[@]}" "${instances[@]}")
+  left=$(running "${nodes[@]}" agent "${instances[@]}")
   [[ -z $left ]] || fail "$dir is not removed, because these processes still run: $left"
   rm -rf -- "$dir"
   printf 'Stopped, and removed %s.\n' "$dir"

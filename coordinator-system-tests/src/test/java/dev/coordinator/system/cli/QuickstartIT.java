@@ -58,12 +58,20 @@ class QuickstartIT {
         assertThat(epoch(primaries.get(1))).isGreaterThan(epoch(primaries.get(0)));
         assertThat(instance(primaries.get(2))).isEqualTo(instance(primaries.get(1)));
         assertThat(epoch(primaries.get(2))).isEqualTo(epoch(primaries.get(1)));
+        assertThat(output).contains("The lease lasts 120 s.", "so the agent ended its lease");
+        assertThat(coordctl("history", "demo")).contains("the process has died");
+        assertThat(coordctl("doctor", "-o", "json"))
+                .contains("\"findings\"")
+                .doesNotContain("no node responds", "lease_ttl", "safety_margin");
 
         kill("n1");
         kill("n2");
-        assertThat(run("--no-build")).contains("n1", "n2");
+        kill("agent");
+        assertThat(run("--no-build")).contains("n1 was restarted", "n2 was restarted", "The agent was restarted");
+        List<ProcessHandle> instances = List.of(process("instance-a"), process("instance-b"), process("instance-c"));
         run("--clean");
         assertThat(folder).doesNotExist();
+        assertThat(instances).allMatch(instance -> instance.info().commandLine().isEmpty(), "has ended");
         assertThat(leftProcesses()).isEmpty();
     }
 
@@ -99,11 +107,15 @@ class QuickstartIT {
         assertThat(precious).hasContent("keep");
     }
 
-    /** One of the nodes that the script started, by the process id that it recorded. */
-    private void kill(String node) throws Exception {
-        String recorded = Files.readString(folder.resolve("run").resolve(node + ".pid"));
-        ProcessHandle process = ProcessHandle.of(Long.parseLong(recorded.substring(0, recorded.indexOf(' '))))
+    /** A process that the script started, by the id that it recorded. */
+    private ProcessHandle process(String name) throws IOException {
+        String recorded = Files.readString(folder.resolve("run").resolve(name + ".pid"));
+        return ProcessHandle.of(Long.parseLong(recorded.substring(0, recorded.indexOf(' '))))
                 .orElseThrow();
+    }
+
+    private void kill(String name) throws Exception {
+        ProcessHandle process = process(name);
         assertThat(process.destroyForcibly()).isTrue();
         process.onExit().get(1, TimeUnit.MINUTES);
     }
@@ -123,6 +135,18 @@ class QuickstartIT {
     private Ended end(Path where, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", SCRIPT.toString(), "--dir", where.toString()));
         command.addAll(List.of(options));
+        return end(command);
+    }
+
+    private String coordctl(String... arguments) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of(SCRIPT.resolveSibling("bin/coordctl").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--timeout", "60s", "--endpoints", "127.0.0.1:" + portBase));
+        return end(command).printed();
+    }
+
+    private Ended end(List<String> command) throws Exception {
         Path printed = Files.createTempFile(parent, "said", ".txt");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -138,7 +162,7 @@ class QuickstartIT {
         return new Ended(process.exitValue(), Files.readString(printed));
     }
 
-    /** Nodes name the folder in their command lines, instances the ports. */
+    /** Nodes name the folder in their command lines, the agent the ports. */
     private List<String> leftProcesses() {
         return ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())
