@@ -123,6 +123,7 @@ public final class LeaseStateMachine {
             checkIns += command instanceof Command.Renewal || command instanceof Command.CheckIn ? 1 : 0;
             commandResults.add(processor.process(command));
         }
+        pools.postponeEarlyEntries(time);
         return commandResults;
     }
 

@@ -20,6 +20,9 @@ import java.util.function.Function;
 /** All pools, in order of name, with the queue of their deadlines. */
 final class Pools {
 
+    /** More than the second after which the leader appends an entry in any case. */
+    private static final long EXACT_AHEAD_MILLIS = 2_000;
+
     private final TreeMap<String, Pool> byName = new TreeMap<>();
 
     /** Names that contain a dot, each written backwards, so that names with the same end are neighbours. */
@@ -137,6 +140,23 @@ final class Pools {
         due.schedule(pool, pool.nextDeadline(now));
     }
 
+    /**
+     * Moves the first entries of the queue if renewals have extended their deadlines. Otherwise the leader would commit
+     * an empty log entry for each. Only entries of the near future are checked, so each pool once in a lease.
+     */
+    void postponeEarlyEntries(ClusterTime now) {
+        ClusterTime horizon = now.plusMillis(EXACT_AHEAD_MILLIS);
+        while (!due.next().isAfter(horizon)) {
+            Pool pool = due.firstPool();
+            ClusterTime deadline = pool.nextDeadline(now);
+            if (!deadline.isAfter(due.next())) {
+                return;
+            }
+            due.remove(pool);
+            due.schedule(pool, deadline);
+        }
+    }
+
     ClusterTime nextDeadline() {
         return due.next();
     }
@@ -246,6 +266,11 @@ final class Pools {
             }
             due.sort(Comparator.comparing(Pool::name));
             return due;
+        }
+
+        /** Pool of the entry whose time {@link #next} has just returned. */
+        Pool firstPool() {
+            return entries.element().pool;
         }
 
         /** Time of the first entry; {@link ClusterTime#NEVER} if there is none. */
