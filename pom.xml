@@ -68,7 +68,6 @@
     <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -362,11 +361,6 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

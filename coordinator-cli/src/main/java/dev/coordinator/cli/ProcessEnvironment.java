@@ -1,7 +1,9 @@
 package dev.coordinator.cli;
 
+import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.time.Time;
 import java.io.BufferedReader;
@@ -58,11 +60,16 @@ public final class ProcessEnvironment {
                 Path.of("/"),
                 home(),
                 Time.system(),
-                ZoneId::systemDefault,
+                Suppliers.memoize(ProcessEnvironment::zone),
                 version(),
                 ProcessEnvironment::userAtHost,
                 ProcessEnvironment::readLine,
                 ProcessEnvironment::onInterrupt);
+    }
+
+    private static ZoneId zone() {
+        TzVariable variable = new TzVariable(System.getenv().getOrDefault("TZ", ""));
+        return variable.namesFile() ? variable.zone().orElseGet(ZoneId::systemDefault) : ZoneId.systemDefault();
     }
 
     /** The home directory as shells and other tools see it. Java takes its own from the user database. */

@@ -1,24 +1,21 @@
 package dev.coordinator.cli.run;
 
-import com.cronutils.model.definition.CronDefinition;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.client.internal.job.JobSchedule.DaylightSaving;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Schedule in the syntax of crontab, with an optional first field for seconds. */
+/** Schedule in the syntax of crontab, with an optional first field for seconds. It means what it means in cronie. */
 final class CronLine {
 
     private static final Map<String, String> NICKNAMES = Map.of(
@@ -30,96 +27,88 @@ final class CronLine {
             "@yearly", "0 0 1 1 *",
             "@annually", "0 0 1 1 *");
 
-    private static final CronDefinition SYNTAX = CronDefinitionBuilder.defineCron()
-            .withSeconds()
-            .withValidRange(0, 59)
-            .withStrictRange()
-            .and()
-            .withMinutes()
-            .withValidRange(0, 59)
-            .withStrictRange()
-            .and()
-            .withHours()
-            .withValidRange(0, 23)
-            .withStrictRange()
-            .and()
-            .withDayOfMonth()
-            .withValidRange(1, 31)
-            .withStrictRange()
-            .and()
-            .withMonth()
-            .withValidRange(1, 12)
-            .withStrictRange()
-            .and()
-            .withDayOfWeek()
-            .withValidRange(0, 7)
-            .withMondayDoWValue(1)
-            .withIntMapping(7, 0)
-            .withStrictRange()
-            .and()
-            .instance();
-
-    private static final int DAY = 3;
-    private static final int WEEKDAY = 5;
-
     /** Longest time until a date falls on the same day of the week again. */
     private static final int MAX_YEARS = 40;
 
-    private final ExecutionTime byDate;
-    private final ExecutionTime byWeekday;
+    private final BitSet seconds;
+    private final BitSet minutes;
+    private final BitSet hours;
+    private final BitSet days;
+    private final BitSet months;
+    private final BitSet weekdays;
 
-    /** As in cron, either field for the day is enough, unless one begins with a star. The library differs in that. */
-    private final boolean needsBoth;
+    /** Either field for the day is enough, unless one begins with a star. */
+    private final boolean needsDayAndWeekday;
 
-    private CronLine(List<String> fields) {
-        byDate = ignoring(WEEKDAY, fields);
-        byWeekday = ignoring(DAY, fields);
-        needsBoth = fields.get(DAY).startsWith("*") || fields.get(WEEKDAY).startsWith("*");
+    /** A job has a fixed time of day, unless its minute or its hour begins with a star. */
+    private final DaylightSaving daylightSaving;
+
+    private CronLine(String second, String minute, String hour, String day, String month, String weekday) {
+        seconds = CronField.SECOND.parse(second);
+        minutes = CronField.MINUTE.parse(minute);
+        hours = CronField.HOUR.parse(hour);
+        days = CronField.DAY.parse(day);
+        months = CronField.MONTH.parse(month);
+        weekdays = CronField.WEEKDAY.parse(weekday);
+        needsDayAndWeekday = day.startsWith("*") || weekday.startsWith("*");
+        daylightSaving = minute.startsWith("*") || hour.startsWith("*")
+                ? DaylightSaving.FOLLOW_THE_CLOCK
+                : DaylightSaving.RUN_ONCE;
     }
 
     /** @throws IllegalArgumentException if the line is invalid, or never due */
     static JobSchedule parse(String line, ZoneId zone) {
-        List<String> fields = new ArrayList<>(Splitter.on(CharMatcher.whitespace())
-                .omitEmptyStrings()
-                .splitToList(NICKNAMES.getOrDefault(line.strip().toLowerCase(Locale.ROOT), line)));
+        List<String> fields = new ArrayList<>(
+                Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(withoutNickname(line.strip())));
         if (fields.size() == 5) {
             fields.add(0, "0");
         } else if (fields.size() != 6) {
             throw new IllegalArgumentException("expected 5 fields (minute, hour, day, month, day of the week), or 6"
                     + " with the second first, in quotes; found " + fields.size());
         }
-        CronLine cron = new CronLine(fields);
+        CronLine cron =
+                new CronLine(fields.get(0), fields.get(1), fields.get(2), fields.get(3), fields.get(4), fields.get(5));
         if (cron.next(LocalDateTime.of(2000, 1, 1, 0, 0)).isEmpty()) {
             throw new IllegalArgumentException("no such day exists");
         }
-        return new JobSchedule.LocalTimes(local -> cron.next(local).orElseThrow(), zone);
+        return new JobSchedule.LocalTimes(local -> cron.next(local).orElseThrow(), zone, cron.daylightSaving);
     }
 
-    private static ExecutionTime ignoring(int field, List<String> fields) {
-        List<String> others = new ArrayList<>(fields);
-        others.set(field, "*");
-        // The library reads SUN as 7, with which no range can begin.
-        others.set(WEEKDAY, others.get(WEEKDAY).replaceAll("(?i)sun-", "0-"));
-        return ExecutionTime.forCron(new CronParser(SYNTAX).parse(String.join(" ", others)));
+    private static String withoutNickname(String line) {
+        if (!line.startsWith("@")) {
+            return line;
+        }
+        String nickname = line.toLowerCase(Locale.ROOT);
+        if (nickname.equals("@reboot")) {
+            throw new IllegalArgumentException("a job that several hosts share has no reboot; leave this one to cron");
+        }
+        return Optional.ofNullable(NICKNAMES.get(nickname))
+                .orElseThrow(() -> new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"
+                        + " @monthly, @yearly and @annually. For every five minutes, write '*/5 * * * *'"));
     }
 
     private Optional<LocalDateTime> next(LocalDateTime after) {
-        LocalDateTime from = after;
-        while (from.getYear() <= after.getYear() + MAX_YEARS) {
-            ZonedDateTime start = from.atZone(ZoneOffset.UTC);
-            List<LocalDateTime> times = Stream.of(byDate, byWeekday)
-                    .flatMap(each -> each.nextExecution(start).stream())
-                    .map(ZonedDateTime::toLocalDateTime)
-                    .sorted()
-                    .toList();
-            if (!needsBoth || (times.size() == 2 && times.get(0).equals(times.get(1)))) {
-                return times.stream().findFirst();
+        LocalDateTime time = after.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        while (time.getYear() <= after.getYear() + MAX_YEARS) {
+            if (!isDueOn(time.toLocalDate())) {
+                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
+            } else if (!hours.get(time.getHour())) {
+                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
+            } else if (!minutes.get(time.getMinute())) {
+                time = time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+            } else if (!seconds.get(time.getSecond())) {
+                time = time.plusSeconds(1);
+            } else {
+                return Optional.of(time);
             }
-            if (times.size() < 2) {
-                break;
-            }
-            from = times.get(1).minusSeconds(1);
         }
         return Optional.empty();
+    }
+
+    private boolean isDueOn(LocalDate date) {
+        int weekday = date.getDayOfWeek().getValue();
+        boolean byDay = days.get(date.getDayOfMonth());
+        boolean byWeekday = weekdays.get(weekday) || weekdays.get(weekday % 7);
+        return months.get(date.getMonthValue()) && (needsDayAndWeekday ? byDay && byWeekday : byDay || byWeekday);
     }
 }

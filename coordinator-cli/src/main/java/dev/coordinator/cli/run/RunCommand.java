@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
@@ -165,6 +166,9 @@ public final class RunCommand extends CliCommand {
         if (job.isPresent() && options.restartsProgram()) {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
         }
+        scheduleOptions
+                .zoneWarning(new TzVariable(context.environmentVariable("TZ")))
+                .ifPresent(this::report);
         return job.map(definition -> new JobRunner(definition, this::report, scheduleTime.orElseGet(context::time)));
     }
 

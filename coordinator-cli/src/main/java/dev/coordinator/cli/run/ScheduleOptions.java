@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CommonOptions;
+import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.client.internal.job.JobDefinition;
 import java.time.DateTimeException;
@@ -71,9 +72,16 @@ final class ScheduleOptions {
             return Optional.of(
                     new JobDefinition(job, CronLine.parse(schedule, scheduleZone), window, repeatsInterrupted));
         } catch (IllegalArgumentException e) {
-            throw new UsageException("--schedule '" + schedule + "' is invalid: "
-                    + String.valueOf(e.getMessage()).replaceFirst("^Failed to parse [^.]*\\. ", "") + ".");
+            throw new UsageException("--schedule '" + schedule + "' is invalid: " + e.getMessage() + ".");
         }
+    }
+
+    /** Returns a warning if the schedule would use a zone of the host whose rules aren't known. */
+    Optional<String> zoneWarning(TzVariable variable) {
+        return schedule != null && zone == null && variable.hasUnknownRules()
+                ? Optional.of("TZ is '" + variable.value() + "', which names no known time zone. The schedule keeps"
+                        + " today's offset all year. Give --time-zone, such as Europe/Berlin.")
+                : Optional.empty();
     }
 
     private String name() {

@@ -40,6 +40,15 @@ final class CronLineTest {
             30 2 * * *        | Europe/Berlin       | 2026-10-25T02:10+01:00 | 2026-10-26T02:30+01:00
             0 2,3 * * *       | Europe/Berlin       | 2026-10-24T12:00Z      | 2026-10-25T02:00+02:00 2026-10-25T03:00+01:00
             30 * * * *        | Europe/Berlin       | 2026-10-25T02:00+02:00 | 2026-10-25T02:30+02:00 2026-10-25T02:30+01:00 2026-10-25T03:30+01:00
+            */60 * * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-01T01:00Z 2026-01-01T02:00Z
+            0 */24 * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-02T00:00Z 2026-01-03T00:00Z
+            5/30 * * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-01T00:05Z 2026-01-01T00:35Z 2026-01-01T01:05Z
+            0 0 * * sun-sun   | UTC                 | 2026-01-01T00:00Z      | 2026-01-04T00:00Z 2026-01-11T00:00Z
+            0 0 * * 7/3       | UTC                 | 2026-01-01T00:00Z      | 2026-01-03T00:00Z 2026-01-04T00:00Z 2026-01-07T00:00Z
+            0 0 * * 6-0       | UTC                 | 2026-01-01T00:00Z      | 2026-01-03T00:00Z 2026-01-04T00:00Z 2026-01-10T00:00Z
+            15 * * * *        | Europe/Berlin       | 2026-03-29T01:00+01:00 | 2026-03-29T01:15+01:00 2026-03-29T03:15+02:00
+            */30 0-6 * * *    | Europe/Berlin       | 2026-10-25T02:15+02:00 | 2026-10-25T02:30+02:00 2026-10-25T02:00+01:00 2026-10-25T02:30+01:00
+            30 0-23 * * *     | Europe/Berlin       | 2026-10-25T02:00+02:00 | 2026-10-25T02:30+02:00 2026-10-25T03:30+01:00
             @daily            | America/Santiago    | 2025-09-06T12:00Z      | 2025-09-07T01:00-03:00 2025-09-08T00:00-03:00
             15 2 * * *        | Australia/Lord_Howe | 2025-10-04T00:00Z      | 2025-10-05T02:30+11:00 2025-10-06T02:15+11:00
             """)
@@ -79,6 +88,21 @@ final class CronLineTest {
             })
     void invalidLineIsRejected(String line) {
         assertThatIllegalArgumentException().isThrownBy(() -> CronLine.parse(line, ZoneOffset.UTC));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            0 24 * * *     | the hour must be a number from 0 to 23, not '24'
+            0 0 * * monday | the day of the week must be a number from 0 to 7 or a name such as mon, not 'monday'
+            0 22-2 * * *   | the hour '22-2' runs backwards; write two ranges, such as 22-23,0-2
+            */0 * * * *    | the step of the minute must be a number from 1, not '0'
+            @every 5m      | For every five minutes, write '*/5 * * * *'
+            @reboot        | leave this one to cron
+            """)
+    void anErrorNamesTheFieldAndWhatItTakes(String line, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> CronLine.parse(line, ZoneOffset.UTC))
+                .withMessageEndingWith(message);
     }
 
     /** As in a crontab, a day matches by either of its two fields, unless one of them begins with a star. */

@@ -28,13 +28,27 @@ public sealed interface JobSchedule {
         }
     }
 
+    /** What happens to due times that a change of daylight saving time skips or repeats. */
+    enum DaylightSaving {
+        /** Skipped times are not due, and repeated ones are due twice. */
+        FOLLOW_THE_CLOCK,
+        /** Skipped times are due at the moment of the change, and repeated ones the first time only. */
+        RUN_ONCE,
+        /** As {@link #RUN_ONCE}, but a job that is due in every hour of the day also runs in the repeated one. */
+        RUN_ONCE_UNLESS_HOURLY
+    }
+
     /**
-     * Runs are due at local times. Times that daylight saving time skips are due at the moment of the change. Times
-     * that it repeats are due the first time only, unless the job is due in every hour of the day.
+     * Runs are due at local times.
      *
-     * @param nextLocal returns the first matching time after its argument, in a calendar without such changes
+     * @param nextLocal returns the first matching time after its argument, in a calendar without daylight saving time
      */
-    record LocalTimes(UnaryOperator<LocalDateTime> nextLocal, ZoneId zone) implements JobSchedule {
+    record LocalTimes(UnaryOperator<LocalDateTime> nextLocal, ZoneId zone, DaylightSaving daylightSaving)
+            implements JobSchedule {
+
+        public LocalTimes(UnaryOperator<LocalDateTime> nextLocal, ZoneId zone) {
+            this(nextLocal, zone, DaylightSaving.RUN_ONCE_UNLESS_HOURLY);
+        }
 
         @Override
         public long after(long seconds) {
@@ -46,11 +60,13 @@ public sealed interface JobSchedule {
                 long due = local.toEpochSecond(offset);
                 if (change == null || due < change.toEpochSecond()) {
                     ZoneOffsetTransition overlap = zone.getRules().getTransition(local);
-                    if (overlap == null || overlap.getOffsetBefore().equals(offset) || isHourly(local)) {
+                    if (overlap == null || overlap.getOffsetBefore().equals(offset) || isDueTwice(local)) {
                         return due;
                     }
                     from = overlap.getDateTimeBefore().toEpochSecond(offset) - 1;
-                } else if (change.isGap() && local.isBefore(change.getDateTimeAfter())) {
+                } else if (daylightSaving != DaylightSaving.FOLLOW_THE_CLOCK
+                        && change.isGap()
+                        && local.isBefore(change.getDateTimeAfter())) {
                     return change.toEpochSecond();
                 } else {
                     from = change.toEpochSecond() - 1;
@@ -58,6 +74,14 @@ public sealed interface JobSchedule {
                     change = zone.getRules().nextTransition(change.getInstant());
                 }
             }
+        }
+
+        private boolean isDueTwice(LocalDateTime repeated) {
+            return switch (daylightSaving) {
+                case FOLLOW_THE_CLOCK -> true;
+                case RUN_ONCE -> false;
+                case RUN_ONCE_UNLESS_HOURLY -> isHourly(repeated);
+            };
         }
 
         private boolean isHourly(LocalDateTime local) {

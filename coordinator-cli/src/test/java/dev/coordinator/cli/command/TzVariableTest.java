@@ -1,0 +1,46 @@
+package dev.coordinator.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TzVariableTest {
+
+    private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Europe/Berlin", ":Europe/Berlin", "posix/Europe/Berlin"})
+    void aNameIsItsZone(String value) {
+        assertThat(new TzVariable(value).zone()).contains(BERLIN);
+    }
+
+    @Test
+    void aFileIsTheZoneToWhichItLinks(@TempDir Path root) throws IOException {
+        Path file = Files.createFile(
+                Files.createDirectories(root.resolve("zoneinfo/Europe")).resolve("Berlin"));
+        Path link = Files.createSymbolicLink(root.resolve("localtime"), file);
+
+        assertThat(new TzVariable(":" + link).zone()).contains(BERLIN);
+        assertThat(new TzVariable(file.toString()).zone()).contains(BERLIN);
+        assertThat(new TzVariable(":" + link).hasUnknownRules()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "UTC", "UTC0", "JST-9", "<+0530>-5:30", "EST5EDT"})
+    void knownZonesAndFixedOffsetsNeedNoWarning(String value) {
+        assertThat(new TzVariable(value).hasUnknownRules()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CET-1CEST,M3.5.0,M10.5.0/3", "CET-1CEST", "Europe/Berln", ":/no/such/file", "/"})
+    void otherValuesHaveUnknownRules(String value) {
+        assertThat(new TzVariable(value).hasUnknownRules()).isTrue();
+    }
+}
