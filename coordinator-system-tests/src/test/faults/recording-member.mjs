@@ -20,7 +20,7 @@ http.send = async (request, ...rest) => {
 // Only now, because the client keeps the function that it finds.
 const { CheckpointError, Member } = await import('../../../../clients/node/index.js');
 
-const [instance, nodes, authority, ...pools] = process.argv.slice(2);
+const [instance, nodes, authority, stateDir, ...pools] = process.argv.slice(2);
 let written = 0;
 
 /** @typedef {import('../../../../clients/node/index.js').Lease} Lease */
@@ -69,6 +69,5 @@ async function work(pool, lease) {
   await writer;
 }
 
-await Promise.all(
-  pools.map((pool) => new Member(pool, instance, { nodes, ca: authority || undefined }).run((lease) => work(pool, lease))),
-);
+const options = { nodes, ca: authority || undefined, stateDir: stateDir || undefined, endsWithProcess: stateDir !== '' };
+await Promise.all(pools.map((pool) => new Member(pool, instance, options).run((lease) => work(pool, lease))));

@@ -24,8 +24,9 @@ type recorder struct {
 func main() {
 	coordinator.ObserveCheckIns(recordCheckIn)
 	failures := make(chan error)
-	for i, pool := range os.Args[4:] {
+	for i, pool := range os.Args[5:] {
 		member := coordinator.Member{Pool: pool, Instance: os.Args[1], Nodes: os.Args[2:3], CA: os.Args[3]}
+		member.StateDir, member.EndsWithProcess = os.Args[4], os.Args[4] != ""
 		r := &recorder{pool: pool, writes: i > 0}
 		go func() { failures <- member.Run(context.Background(), r.work) }()
 	}

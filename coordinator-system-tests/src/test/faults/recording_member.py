@@ -3,19 +3,21 @@ import itertools
 import json
 import logging
 import os
+import signal
 import sys
 import threading
 import time
 from functools import partial
 from pathlib import Path
-from typing import Tuple
+from typing import Dict, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[4] / "clients" / "python"))
 from coordinator import CheckpointError, Lease, Member  # noqa: E402
 from coordinator._http import Transport  # noqa: E402
 from coordinator._state_machine import Request  # noqa: E402
 
-NUMBERS = {pool: itertools.count(1) for pool in sys.argv[5:]}
+NUMBERS = {pool: itertools.count(1) for pool in sys.argv[6:]}
+LEASES: Dict[str, Lease] = {}  # the latest of each pool
 SEND = Transport.send
 
 
@@ -52,6 +54,7 @@ def write(pool: str, lease: Lease) -> None:
 
 
 def work(pool: str, lease: Lease) -> None:
+    LEASES[pool] = lease
     values = "".join(f" {name}={value}" for name, value in lease.checkpoints.values.items())
     record(time.monotonic_ns(), pool, lease, "began" + values)
     writer = threading.Thread(target=write, args=(pool, lease))
@@ -65,9 +68,29 @@ def work(pool: str, lease: Lease) -> None:
     writer.join()
 
 
+def fork(*_: object) -> None:
+    """The child keeps all sockets and locks. It works as long as the library lets it, and exits in order on SIGTERM."""
+    if os.fork():
+        return
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    for pool, lease in LEASES.items():
+        now = time.monotonic_ns()
+        while not lease.must_stop():
+            record(now, pool, lease, "held")
+            time.sleep(0.02)
+            now = time.monotonic_ns()
+    os.close(1)
+    time.sleep(600)  # bounds the life of an orphan
+    sys.exit()
+
+
+signal.signal(signal.SIGUSR1, fork)
+signal.signal(signal.SIGCHLD, signal.SIG_IGN)
 logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
 Transport.send = send_and_record  # type: ignore
-instance, nodes, authority, *pools = sys.argv[1:]
+instance, nodes, authority, state, *pools = sys.argv[1:]
 for each in pools:
-    Member(each, instance, nodes, ca=authority or None).start(partial(work, each))
-threading.Event().wait()
+    member = Member(each, instance, nodes, ca=authority or None, ends_with_process=bool(state), state_dir=state or None)
+    member.start(partial(work, each))
+while True:
+    time.sleep(0.2)  # another thread may receive a signal, but only this one runs its handler

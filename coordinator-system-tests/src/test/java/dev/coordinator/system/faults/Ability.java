@@ -22,6 +22,10 @@ enum Ability {
     DISKS,
     /** A C compiler. */
     CLOCKS,
+    /** The right to use the sockets of a child process, with Linux 5.6. */
+    SOCKETS,
+    /** Root, and a kernel in which a PID namespace may choose its next process id. */
+    PROCESS_IDS,
     PYTHON,
     NODE,
     GO;
@@ -80,6 +84,8 @@ enum Ability {
                         StandardCopyOption.REPLACE_EXISTING);
                 Shell.run(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
             }
+            case SOCKETS -> Assumptions.assumeTrue(ProcessSockets.areAccessible(), "pidfd_getfd is not allowed");
+            case PROCESS_IDS -> tryInNamespaces(folder, "echo 100 >" + AgentFaults.LAST_PROCESS_ID);
             case PYTHON -> InstalledTools.require("python3");
             case NODE -> InstalledTools.require("node");
             case GO -> GoProgram.build(SOURCES.resolve("recording_member.go"), folder, "faults");

@@ -9,7 +9,7 @@ final class ClientFaults {
 
     private ClientFaults() {}
 
-    private interface Action {
+    interface Action {
         AutoCloseable begin(RecordingClient victim) throws Exception;
     }
 
@@ -31,16 +31,23 @@ final class ClientFaults {
     }
 
     private static AutoCloseable untilReplaced(Stage stage, Action action) throws Exception {
-        RecordingClient victim = stage.primaryOf(Probes.CONTESTED);
+        return untilReplaced(stage, stage.primaryOf(Probes.CONTESTED), action);
+    }
+
+    static AutoCloseable untilReplaced(Stage stage, RecordingClient victim, Action action) throws Exception {
         FaultDriver.log("hits " + victim.instance);
         long from = System.nanoTime();
         AutoCloseable fault = action.begin(victim);
         return () -> {
-            Threads.waitFor(
-                    "a successor of " + victim.instance,
-                    () -> !stage.primaryOf(Probes.CONTESTED).equals(victim));
+            awaitSuccessor(stage, victim);
             fault.close();
             stage.history.add(new ClientFault(from, System.nanoTime(), victim.instance));
         };
+    }
+
+    static void awaitSuccessor(Stage stage, RecordingClient victim) {
+        Threads.waitFor(
+                "a successor of " + victim.instance,
+                () -> !stage.primaryOf(Probes.CONTESTED).equals(victim));
     }
 }

@@ -21,6 +21,24 @@ enum Fault {
     KILL_PRIMARY(Kind.CLIENT, 2, ClientFaults::kill),
     ISOLATE_PRIMARY(Kind.CLIENT, 1, ClientFaults::isolate, Ability.NETWORK),
 
+    /** The primary is killed, and stays dead during the step. Its agent must report that. */
+    CRASH_PRIMARY(Kind.AGENT, 4, AgentFaults::crash),
+    /** The primary is killed and started at once, so the agent's report competes with the state directory. */
+    RESTART_PRIMARY(Kind.AGENT, 4, AgentFaults::restart),
+    /** The agent of the primary is dead until another client has taken over. */
+    KILL_AGENT(Kind.AGENT, 6, AgentFaults::killAgent),
+    FREEZE_AGENT(Kind.AGENT, 4, AgentFaults::freezeAgent),
+    /** Both start again at once. The state directory must end the old lease. */
+    KILL_AGENT_AND_PRIMARY(Kind.AGENT, 6, AgentFaults::killAgentAndPrimary),
+    /** The primary lives, and all its connections to the agent are closed. */
+    CLOSE_SOCKETS(Kind.AGENT, 2, AgentFaults::closeSockets, Ability.SOCKETS),
+    /** While the agent is frozen, the primary is killed, and starts again with the same process id. */
+    REUSE_PROCESS_ID(Kind.AGENT, 5, AgentFaults::reuseProcessId, Ability.NETWORK, Ability.PROCESS_IDS),
+    /** A fork of the primary has its sockets and locks, and exits in order while the primary lives. */
+    FORK_EXITS(Kind.AGENT, 2, AgentFaults::forkAndEndChild, Ability.PYTHON),
+    /** The primary forks and is killed. The agent must report that, although the sockets stay open. */
+    FORK_OUTLIVES_PRIMARY(Kind.AGENT, 7, AgentFaults::forkAndKillParent, Ability.PYTHON),
+
     /** From the other nodes. Clients reach it. */
     ISOLATE_LEADER(Kind.NETWORK, 2, NetworkFaults::isolateLeader, Ability.NETWORK),
     /** A minority with the leader is cut off, and the primary reaches only that side. */
@@ -84,6 +102,8 @@ enum Fault {
         BACKGROUND,
         /** Hits the process that is primary of the contested pool. Another must take over. */
         CLIENT,
+        /** Needs {@link Plan.Option#AGENTS}, and isn't combined with the kind above. Hits a primary or its agent. */
+        AGENT,
         NETWORK,
         NODE,
         /** Needs a working cluster, so it isn't combined with the two kinds above. */

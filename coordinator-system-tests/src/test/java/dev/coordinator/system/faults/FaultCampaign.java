@@ -3,6 +3,7 @@ package dev.coordinator.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The long runs of the profile {@code faults}; {@code docs/operate/reliability.md} lists their options. */
 @Tag("faults")
@@ -68,6 +71,17 @@ final class FaultCampaign {
         assertThat(passed).as("passed runs").isNotEmpty();
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "faults.run", matches = "agent-tour")
+    void agentThatTrustsAClosedConnectionIsFound(@TempDir Path folder) throws IOException, InterruptedException {
+        PlantedDefect defect = PlantedDefect.TRUSTED_CLOSE;
+        Path release = PlantedDefect.install(List.of(defect), folder);
+
+        FaultRun run = FaultRun.of("planted-agent", Plan.parse("seed=1 nodes=1 AGENTS CLOSE_SOCKETS:1"), release);
+
+        assertThat(run.violated()).as("%s", run).contains(defect.breaks);
+    }
+
     private void run(String name, Plan plan) {
         try {
             FaultRun run = FaultRun.of(name, plan);
@@ -88,6 +102,16 @@ final class FaultCampaign {
                 LongStream.range(FIRST_SEED, FIRST_SEED + count(100))
                         .mapToObj(seed -> Plan.seeded(seed, seconds(Plan.SECONDS)))
                         .toList();
+            case "agents" ->
+                LongStream.range(FIRST_SEED, FIRST_SEED + count(20))
+                        .mapToObj(seed -> Plan.seededWithAgents(seed, seconds(Plan.SECONDS)))
+                        .toList();
+            // The victims take turns. With seven faults in a round, four rounds hit each of four clients with each.
+            case "agent-tour" ->
+                plans("nodes=3 TLS AGENTS FORK_EXITS:1 FORK_OUTLIVES_PRIMARY:1 FREEZE_PRIMARY:1"
+                        + (" CLOSE_SOCKETS:1 CRASH_PRIMARY:1 KILL_AGENT:1 RESTART_PRIMARY:1 FREEZE_AGENT:1"
+                                        + " REUSE_PROCESS_ID:1 KILL_AGENT_AND_PRIMARY:1")
+                                .repeat(count(4)));
             case "upgrade" ->
                 plans("nodes=3 TLS UPGRADE ROLLING_RESTART:1 DELAY+ROLLING_DOWNGRADE:1 ROLLING_RESTART:1"
                         + " FINALIZE_UPGRADE:1 FREEZE_PRIMARY+KILL_LEADER:1");

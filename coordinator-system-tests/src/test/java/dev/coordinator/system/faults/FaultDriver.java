@@ -89,7 +89,8 @@ public final class FaultDriver {
                                         .mapToLong(Duration::toMillis)
                                         .max()
                                         .orElse(0),
-                                Coverage.counts(history).entrySet().stream()
+                                Stream.of(Coverage.counts(history), Coverage.countsOfDeaths(history))
+                                        .flatMap(counts -> counts.entrySet().stream())
                                         .map(count -> count.getValue() + " " + count.getKey())
                                         .collect(joining(", ")),
                                 abilities.stream().sorted().toList(),
@@ -112,7 +113,8 @@ public final class FaultDriver {
         List<AutoCloseable> beforeRecovery = new ArrayList<>();
         List<AutoCloseable> afterRecovery = new ArrayList<>();
         for (Fault fault : step.faults()) {
-            boolean leavesNodes = fault.kind == Kind.BACKGROUND || fault.kind == Kind.CLIENT;
+            boolean leavesNodes =
+                    Set.of(Kind.BACKGROUND, Kind.CLIENT, Kind.AGENT).contains(fault.kind);
             (leavesNodes ? afterRecovery : beforeRecovery).add(fault.injector.inject(stage));
         }
         stage.hold();
@@ -124,6 +126,7 @@ public final class FaultDriver {
         for (AutoCloseable fault : afterRecovery) {
             fault.close();
         }
+        stage.awaitAgents();
     }
 
     /** Of this process and all that it has started. */

@@ -32,6 +32,10 @@ record FaultRun(Path folder, List<String> report) {
     /** Abilities that a run leaves unused, for example to see what runs without root. */
     private static final String WITHOUT = System.getProperty("faults.without", "");
 
+    /** Abilities that a run uses only if one of its faults needs them. */
+    private static final Set<Ability> ON_DEMAND =
+            Set.of(Ability.DISKS, Ability.CLOCKS, Ability.SOCKETS, Ability.PROCESS_IDS);
+
     private static final Path RUNS = Path.of("target", "faults").toAbsolutePath();
 
     private static final Pattern SECONDS_OF_FAULTS = Pattern.compile("(\\d+) s of faults");
@@ -40,7 +44,7 @@ record FaultRun(Path folder, List<String> report) {
         return of(name, plan, ServerProcess.THIS_RELEASE);
     }
 
-    /** Runs the plan with the nodes of a release, and prints the report without the evidence of violations. */
+    /** Runs the plan with the nodes and agents of a release, and prints the report without the evidence of violations. */
     static FaultRun of(String name, Plan wanted, Path release) throws IOException, InterruptedException {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "only Linux has the clock that all clients share");
         delete(name);
@@ -93,8 +97,8 @@ record FaultRun(Path folder, List<String> report) {
 
     private static Set<Ability> abilitiesFor(Plan plan) throws IOException, InterruptedException {
         Set<Ability> useful = EnumSet.allOf(Ability.class);
-        useful.removeIf(ability -> WITHOUT.contains(ability.name())
-                || ((ability == Ability.DISKS || ability == Ability.CLOCKS) && !plan.needs(ability)));
+        useful.removeIf(
+                ability -> WITHOUT.contains(ability.name()) || (ON_DEMAND.contains(ability) && !plan.needs(ability)));
         return Ability.prepare(useful);
     }
 

@@ -6,6 +6,7 @@ import dev.coordinator.system.faults.check.Property;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +45,9 @@ final class FaultsIT {
 
     @Test
     void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
-        List<PlantedDefect> defects = List.of(PlantedDefect.values());
+        List<PlantedDefect> defects = Stream.of(PlantedDefect.values())
+                .filter(defect -> !defect.isInAgent())
+                .toList();
         Path release = PlantedDefect.install(defects, folder);
         List<Property> missed =
                 new ArrayList<>(defects.stream().map(defect -> defect.breaks).toList());

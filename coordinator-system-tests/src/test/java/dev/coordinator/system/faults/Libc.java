@@ -25,4 +25,10 @@ public interface Libc extends Library {
     NativeLong write(int descriptor, byte[] buffer, NativeLong length) throws LastErrorException;
 
     int close(int descriptor) throws LastErrorException;
+
+    int getpeername(int socket, byte[] address, int[] length) throws LastErrorException;
+
+    int shutdown(int socket, int how) throws LastErrorException;
+
+    NativeLong syscall(NativeLong number, Object... arguments) throws LastErrorException;
 }

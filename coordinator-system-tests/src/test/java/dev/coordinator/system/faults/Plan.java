@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.coordinator.system.faults.Fault.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -22,10 +23,12 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
     /** Length of a seeded plan by default. A hundred of them last three hours. */
     static final int SECONDS = 110;
 
-    private static final Pattern SHAPE = Pattern.compile("seed=(\\d+) nodes=([35])\\s+(.+)", Pattern.DOTALL);
+    private static final Pattern SHAPE = Pattern.compile("seed=(\\d+) nodes=([135])\\s+(.+)", Pattern.DOTALL);
 
     enum Option {
         TLS,
+        /** Each client connects through an agent of its own, ends with its process, and has a state directory. */
+        AGENTS,
         /** The cluster begins with the release of {@code -Dupgrade.from}. */
         UPGRADE,
         /** Round trips of 30 ms between the first two nodes, and of 80 ms to the third. */
@@ -57,6 +60,13 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
         }
     }
 
+    Plan {
+        if (!options.contains(Option.AGENTS)
+                && steps.stream().flatMap(step -> step.faults().stream()).anyMatch(fault -> fault.kind == Kind.AGENT)) {
+            throw new IllegalArgumentException("these faults need the option AGENTS: " + steps);
+        }
+    }
+
     static Plan parse(String text) {
         Matcher parts = SHAPE.matcher(text.strip());
         if (!parts.matches()) {
@@ -85,6 +95,25 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
             steps.add(drawStep(random, nodes, options));
         }
         return new Plan(seed, nodes, options, steps);
+    }
+
+    /** Draws a fault of a primary or its agent for each step. Half of the steps also have faults of the cluster. */
+    static Plan seededWithAgents(long seed, int seconds) {
+        Random random = random(seed);
+        Set<Option> options = random.nextBoolean() ? Set.of(Option.TLS, Option.AGENTS) : Set.of(Option.AGENTS);
+        List<Fault> ofPrimaries = Stream.of(Fault.values())
+                .filter(fault -> fault.kind == Kind.CLIENT || fault.kind == Kind.AGENT)
+                .toList();
+        List<Step> steps = new ArrayList<>();
+        for (int left = seconds; left > 0; left -= steps.get(steps.size() - 1).estimatedSeconds()) {
+            Step ofCluster = random.nextBoolean() ? drawStep(random, 3, options) : new Step(List.of(), 1);
+            List<Fault> faults = new ArrayList<>(ofCluster.faults());
+            faults.removeIf(fault -> fault.kind == Kind.CLIENT);
+            faults.add(ofPrimaries.get(random.nextInt(ofPrimaries.size())));
+            faults.sort(Comparator.comparing(fault -> fault.kind));
+            steps.add(new Step(faults, ofCluster.seconds()));
+        }
+        return new Plan(seed, 3, options, steps);
     }
 
     /** The first numbers of {@link Random} are nearly equal for neighbouring seeds. */

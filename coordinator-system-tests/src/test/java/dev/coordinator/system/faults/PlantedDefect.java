@@ -43,7 +43,24 @@ enum PlantedDefect {
             "coordinator-server",
             "server/membership/ProgressRule",
             "MIN_LIMIT = Duration.ofSeconds(2)",
-            "MIN_LIMIT = Duration.ofHours(2)");
+            "MIN_LIMIT = Duration.ofHours(2)"),
+    /** The agent takes a closed connection for the exit of its process. */
+    TRUSTED_CLOSE(
+            Property.LIVING_PROCESS_KEEPS_LEASE,
+            "coordinator-cli",
+            "cli/agent/ProcessWatches",
+            "PeerProcess.set(connection, monitor.peerOf(connection));",
+            """
+            int pid = monitor.peerOf(connection);
+            PeerProcess.set(connection, pid);
+            connection.closeFuture().addListener(closed -> {
+                synchronized (this) {
+                    List.copyOf(watches.values()).stream().filter(watch -> watch.pid == pid).forEach(this::exited);
+                }
+            });
+            """);
+
+    private static final String COORDCTL = "deploy/lib/coordctl.jar";
 
     final Property breaks;
 
@@ -60,29 +77,50 @@ enum PlantedDefect {
         this.wrong = wrong;
     }
 
-    /** Installs the server with these defects into a folder, which then is a release. */
+    boolean isInAgent() {
+        return module.equals("coordinator-cli");
+    }
+
+    /** Installs the server and coordctl with these defects into a folder, which then is a release. */
     static Path install(List<PlantedDefect> defects, Path folder) throws IOException {
-        Path script = Path.of("deploy/bin/coordinator-server");
         Files.createDirectories(folder.resolve("deploy/bin"));
-        Files.copy(
-                ServerProcess.THIS_RELEASE.resolve(script), folder.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+        for (String script : List.of("deploy/bin/coordinator-server", "deploy/bin/coordctl")) {
+            Files.copy(
+                    ServerProcess.THIS_RELEASE.resolve(script),
+                    folder.resolve(script),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
         Path lib = Files.createDirectories(folder.resolve("deploy/lib/server"));
         for (Path jar : filesIn(ServerProcess.THIS_RELEASE.resolve("coordinator-server/target/dist/lib"))) {
             Files.copy(jar, lib.resolve(jar.getFileName()));
         }
+        Files.copy(ServerProcess.THIS_RELEASE.resolve("coordinator-cli/target/coordctl.jar"), folder.resolve(COORDCTL));
         for (PlantedDefect defect : defects) {
-            defect.plant(lib, Files.createDirectory(folder.resolve(defect.name())));
+            Path jar = defect.isInAgent() ? folder.resolve(COORDCTL) : defect.jarIn(lib);
+            defect.plant(jar, Files.createDirectory(folder.resolve(defect.name())));
         }
         return folder;
     }
 
-    private void plant(Path lib, Path work) throws IOException {
+    private Path jarIn(Path lib) throws IOException {
+        return filesIn(lib).stream()
+                .filter(file -> file.getFileName().toString().startsWith(module + "-"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Writes the source file with this defect into a folder. */
+    Path writeSource(Path work) throws IOException {
         Path original = ServerProcess.THIS_RELEASE.resolve(module + "/src/main/java/dev/coordinator/" + type + ".java");
         String source = Files.readString(original);
         assertThat(source.contains(correct))
                 .as("%s needs '%s' in %s", this, correct, original)
                 .isTrue();
-        Path changed = Files.writeString(work.resolve(original.getFileName()), source.replace(correct, wrong));
+        return Files.writeString(work.resolve(original.getFileName()), source.replace(correct, wrong));
+    }
+
+    private void plant(Path jar, Path work) throws IOException {
+        Path changed = writeSource(work);
         Path classes = Files.createDirectory(work.resolve("classes"));
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(
@@ -99,10 +137,6 @@ enum PlantedDefect {
                         classes.toString(),
                         changed.toString());
         assertThat(status).as("compilation of %s", this).isZero();
-        Path jar = filesIn(lib).stream()
-                .filter(file -> file.getFileName().toString().startsWith(module + "-"))
-                .findFirst()
-                .orElseThrow();
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             for (Path file : filesIn(classes)) {
                 Files.copy(

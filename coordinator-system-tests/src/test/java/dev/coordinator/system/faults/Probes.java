@@ -8,8 +8,11 @@ import dev.coordinator.system.faults.check.Event.Settings;
 import dev.coordinator.system.faults.check.Event.Watched;
 import dev.coordinator.system.faults.check.History;
 import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.v1.ChangeCause;
+import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetInstanceRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -73,8 +76,8 @@ final class Probes {
     }
 
     /** Creates all pools, and starts the probes. */
-    void start(List<String> steadyPools) {
-        steadyPools.forEach(pool -> create(pool, 1_000, 12_000, true));
+    void start(List<String> steadyPools, Duration steadyTtl) {
+        steadyPools.forEach(pool -> create(pool, 1_000, steadyTtl.toMillis(), true));
         create(CONTESTED, 1_000, 3_000, false);
         create(MOVING, 1_000, 3_000, false);
         create(EXPIRING, 250, 1_000, false);
@@ -96,7 +99,7 @@ final class Probes {
             repeat(Duration.ofMillis(40), () -> contend(name, seq.incrementAndGet()));
             repeat(Duration.ofMillis(250), new Watcher(name)::watchOnce);
         }
-        repeat(Duration.ofSeconds(1), this::switchOver);
+        repeat(Duration.ofSeconds(1), () -> switchOver(MOVING, ""));
     }
 
     private void create(String pool, long intervalMillis, long ttlMillis, boolean isSteady) {
@@ -206,13 +209,31 @@ final class Probes {
         }
     }
 
-    private void switchOver() {
+    /** Asks once for a switchover; without a successor, to the best candidate. */
+    void switchOver(String pool, String successor) {
         int node = anyNode();
         attempt(
                 node,
                 () -> timed(PoolOperationsServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
-                        .switchOver(
-                                SwitchOverRequest.newBuilder().setPool(MOVING).build()));
+                        .switchOver(SwitchOverRequest.newBuilder()
+                                .setPool(pool)
+                                .setTo(successor)
+                                .build()));
+    }
+
+    /** Why a lease has ended; empty if it hasn't, or if the node doesn't respond. */
+    Optional<ChangeCause> causeOfEnd(String pool, long epoch) {
+        int node = anyNode();
+        GetHistoryRequest request = GetHistoryRequest.newBuilder().setPool(pool).build();
+        return attempt(
+                        node,
+                        () -> timed(PoolServiceGrpc.newBlockingStub(nodes.rawChannel(node)))
+                                .getHistory(request))
+                .stream()
+                .flatMap(response -> response.getChangesList().stream())
+                .filter(change -> change.getKind() == ChangeKind.CHANGE_KIND_VACATED && change.getEpoch() == epoch)
+                .map(change -> change.getCause())
+                .findFirst();
     }
 
     /** Watch that moves to another node with its cursor whenever its call ends, at the latest by the timeout. */
@@ -262,6 +283,7 @@ final class Probes {
                                 change.getLogIndex(),
                                 change.getPool(),
                                 change.getKind().name(),
+                                change.getCause().name(),
                                 change.getEpoch(),
                                 change.getTo())));
             }

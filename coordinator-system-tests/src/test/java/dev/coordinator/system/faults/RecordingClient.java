@@ -24,9 +24,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Process that is an instance of several pools, with the client library of one language.
  *
- * <p>Its arguments are {@code INSTANCE NODES AUTHORITY STEADY_POOL POOL...}; the authority is empty without TLS. As
- * primary of any pool but the steady one, it writes checkpoints in a second thread. Each line of its output begins with
- * {@code NANOSECONDS POOL EPOCH}, by CLOCK_MONOTONIC, and continues with one of:
+ * <p>Its arguments are {@code INSTANCE NODES AUTHORITY STATE_DIRECTORY STEADY_POOL POOL...}. The authority is empty
+ * without TLS, and the directory without an agent. With a directory, it also declares that it ends with its process. As
+ * primary of any pool but the steady one, it writes checkpoints in a second thread. The Python program forks on SIGUSR1.
+ *
+ * <p>Each line of its output begins with {@code NANOSECONDS POOL EPOCH}, by CLOCK_MONOTONIC, and continues with one of:
  *
  * <ul>
  *   <li>{@code checked-in SENT INDEX VALID_MS}: a response has arrived, and the library hasn't seen it yet. After a
@@ -78,12 +80,14 @@ final class RecordingClient {
 
     final int host;
     final String instance;
+    final Language language;
 
-    private final Language language;
     private final Path folder;
     private final History history;
     private final List<String> command;
     private final Map<String, Event.Held> latest = new ConcurrentHashMap<>();
+    private volatile Optional<Event.ClientCheckIn> latestRenewal = Optional.empty();
+    private Optional<HostAgent> agent = Optional.empty();
     private Optional<Running> running = Optional.empty();
     private volatile OptionalLong startingSince = OptionalLong.empty();
 
@@ -104,24 +108,34 @@ final class RecordingClient {
         return Probes.PREFIX + "steady-" + instance;
     }
 
-    void start(NodeCluster nodes, List<Integer> all, boolean usesTls) throws IOException {
-        String scheme = usesTls ? "https://" : "http://";
+    void start(NodeCluster nodes, List<Integer> all, Optional<Path> authority) throws IOException {
+        String scheme = authority.isPresent() ? "https://" : "http://";
+        String endpoints = all.stream()
+                .map(node -> language == Language.JAVA ? nodes.api(node) : scheme + nodes.http(node))
+                .collect(joining(","));
+        start(endpoints, authority.map(Path::toString).orElse(""), "");
+    }
+
+    void startBehind(HostAgent own) throws IOException {
+        agent = Optional.of(own);
+        history.add(new Event.EndsWithProcess(instance));
+        start(
+                own.endpoint(language == Language.JAVA ? "api.sock" : "http.sock"),
+                "",
+                folder.resolve("state-" + host).toString());
+    }
+
+    private void start(String endpoints, String authority, String stateDirectory) throws IOException {
         command.addAll(language.command());
-        command.addAll(List.of(
-                instance,
-                all.stream()
-                        .map(node -> language == Language.JAVA ? nodes.api(node) : scheme + nodes.http(node))
-                        .collect(joining(",")),
-                usesTls ? folder.resolve("ca.crt").toString() : "",
-                steadyPool(),
-                Probes.CONTESTED,
-                Probes.MOVING));
+        command.addAll(
+                List.of(instance, endpoints, authority, stateDirectory, steadyPool(), Probes.CONTESTED, Probes.MOVING));
         startAgain();
     }
 
     void startAgain() throws IOException {
         startingSince = OptionalLong.of(System.nanoTime());
         Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         folder.resolve(instance + ".log").toFile()))
                 .start();
@@ -139,7 +153,11 @@ final class RecordingClient {
             long sent = Long.parseLong(words.get(4));
             long index = Long.parseLong(words.get(5));
             Duration valid = Duration.ofMillis(Long.parseLong(words.get(6)));
-            history.add(new Event.ClientCheckIn(sent, at, pool, instance, index, epoch, valid));
+            Event.ClientCheckIn checkIn = new Event.ClientCheckIn(sent, at, pool, instance, index, epoch, valid);
+            history.add(checkIn);
+            if (epoch > 0 && pool.equals(steadyPool())) {
+                latestRenewal = Optional.of(checkIn);
+            }
             return;
         }
         TreeMap<String, Stamp> values = new TreeMap<>();
@@ -175,13 +193,30 @@ final class RecordingClient {
         return held != null && System.nanoTime() - held.at() < RECENT.toNanos();
     }
 
+    /** Whether it is primary of its steady pool by a check-in that it has sent after this time. */
+    boolean hasRenewed(long since) {
+        return latestRenewal.filter(renewal -> renewal.sent() > since).isPresent();
+    }
+
+    /** Its latest epoch in the steady pool. */
+    long steadyEpoch() {
+        return latestRenewal.orElseThrow().epoch();
+    }
+
+    HostAgent agent() {
+        return agent.orElseThrow();
+    }
+
     ProcessHandle handle() {
         return running.orElseThrow().process().toHandle();
     }
 
     /** Also reads its last lines, which {@link Process#destroyForcibly} would discard. */
     void kill() throws InterruptedException {
+        long from = System.nanoTime();
         handle().destroyForcibly();
         running.orElseThrow().reader().join();
+        running.orElseThrow().process().waitFor();
+        history.add(new Event.Killed(from, System.nanoTime(), instance));
     }
 }

@@ -41,9 +41,13 @@ public final class RecordingMember {
         try (Coordinator coordinator = arguments[2].isEmpty()
                 ? builder.connect()
                 : builder.tls(ClientTls.trusting(Path.of(arguments[2]))).connect()) {
-            for (int pool = 3; pool < arguments.length; pool++) {
-                Membership membership = coordinator.join(Member.of(arguments[pool], arguments[0]));
-                membership.whilePrimary(new RecordingMember(out, membership, pool > 3)::work);
+            for (int pool = 4; pool < arguments.length; pool++) {
+                Member member = Member.of(arguments[pool], arguments[0]);
+                Membership membership = coordinator.join(
+                        arguments[3].isEmpty()
+                                ? member
+                                : member.endsWithProcess(true).stateDirectory(Path.of(arguments[3])));
+                membership.whilePrimary(new RecordingMember(out, membership, pool > 4)::work);
             }
             new CountDownLatch(1).await();
         }

@@ -15,6 +15,7 @@ import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
@@ -42,6 +43,11 @@ final class Stage {
     /** Log events that report a defect. */
     private static final Pattern DEFECT = Pattern.compile(
             " event=(dual-claim|answer-not-made|(caller|reader|peer)-not-answered|query-failed|request-not-served)\\b.*");
+
+    private static final Duration STEADY_TTL = Duration.ofSeconds(12);
+
+    /** Outlasts a restart on a loaded machine, so a lease that expires shows that a death was missed. */
+    private static final Duration STEADY_TTL_WITH_AGENTS = Duration.ofSeconds(60);
 
     static final int FAIL_STOP = 70;
     static final int KILLED = 137;
@@ -74,6 +80,7 @@ final class Stage {
     private volatile Set<Integer> serving = Set.of();
     private Plan.Step step = new Plan.Step(List.of(), 0);
     private int begunSteps;
+    private int victims;
 
     /** @param notes receives lines for the report */
     Stage(Path folder, Path release, Plan plan, Set<Ability> abilities, History history, List<String> notes)
@@ -182,12 +189,54 @@ final class Stage {
             }
             return leaderAmong(all).isPresent();
         });
-        probes.start(clients.stream().map(RecordingClient::steadyPool).toList());
-        for (RecordingClient client : clients) {
-            client.start(nodes, all, plan.has(Option.TLS));
+        Optional<Path> authority = plan.has(Option.TLS) ? Optional.of(folder.resolve("ca.crt")) : Optional.empty();
+        List<String> steadyPools =
+                clients.stream().map(RecordingClient::steadyPool).toList();
+        if (plan.has(Option.AGENTS)) {
+            startWithAgents(steadyPools, authority);
+        } else {
+            probes.start(steadyPools, STEADY_TTL);
+            for (RecordingClient client : clients) {
+                client.start(nodes, all, authority);
+            }
         }
         awaitPrimaries();
         recover();
+    }
+
+    /** The agents come first, because on a loaded machine the probes would starve their start. */
+    private void startWithAgents(List<String> steadyPools, Optional<Path> authority) throws IOException {
+        List<HostAgent> agents = new ArrayList<>();
+        for (RecordingClient client : clients) {
+            agents.add(new HostAgent("agent-" + client.host, on(client.host), testedRelease, folder, nodes, authority));
+        }
+        agents.forEach(HostAgent::awaitStart);
+        probes.start(steadyPools, STEADY_TTL_WITH_AGENTS);
+        for (int i = 0; i < clients.size(); i++) {
+            clients.get(i).startBehind(agents.get(i));
+        }
+    }
+
+    /** Waits until each client that has an agent works, and has checked in through it. So the agent watches it. */
+    void awaitAgents() {
+        if (plan.has(Option.AGENTS)) {
+            long since = System.nanoTime();
+            for (RecordingClient client : clients) {
+                Threads.waitFor("a check-in of " + client.instance + " as primary", () -> client.hasRenewed(since));
+            }
+        }
+    }
+
+    /** The clients take turns, so that faults hit all languages. */
+    RecordingClient nextVictim() {
+        return clients.get(Math.floorMod(plan.seed() + victims++, clients.size()));
+    }
+
+    RecordingClient clientIn(RecordingClient.Language language) {
+        return clients.stream()
+                .filter(client -> client.language == language)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void awaitPrimaries() {
@@ -396,9 +445,15 @@ final class Stage {
         Threads.awaiting("a complete workload").until(() -> Coverage.gapsOfWorkload(history), List::isEmpty);
         recover();
         history.add(new Phase(System.nanoTime(), Coverage.HEALTHY, Set.of()));
+        awaitAgents();
         for (RecordingClient client : clients) {
+            long epoch = client.steadyEpoch();
             client.kill();
+            if (plan.has(Option.AGENTS)) {
+                AgentFaults.awaitEnd(this, client, epoch, ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
+            }
         }
+        Threads.awaiting("the reports of all agents").until(() -> Coverage.gapsOfAgents(history), List::isEmpty);
         probes.stop();
         new FinalState(nodes, all, history).record();
         for (int node : all) {

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.coordinator.system.faults.check.Event.Began;
 import dev.coordinator.system.faults.check.Event.CheckIn;
+import dev.coordinator.system.faults.check.Event.EndsWithProcess;
 import dev.coordinator.system.faults.check.Event.Held;
 import dev.coordinator.system.faults.check.Event.Phase;
 import dev.coordinator.system.faults.check.Event.Read;
@@ -61,6 +62,28 @@ public final class Coverage {
         return counts;
     }
 
+    /** How many leases have ended early because of a death, by name. Empty for a run without agents. */
+    public static Map<String, Long> countsOfDeaths(History history) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        if (!history.all(EndsWithProcess.class).isEmpty()) {
+            counts.put("leases ended by agents", (long) ProcessChecks.holdersEndedBy(ProcessChecks.REPORTED, history)
+                    .size());
+            counts.put(
+                    "leases ended by restarts", (long) ProcessChecks.holdersEndedBy(ProcessChecks.SUPERSEDED, history)
+                            .size());
+        }
+        return counts;
+    }
+
+    /** The clients whose agent has never ended a lease. An agent that reports nothing would pass all checks. */
+    public static List<String> gapsOfAgents(History history) {
+        List<String> reported = ProcessChecks.holdersEndedBy(ProcessChecks.REPORTED, history);
+        return history.all(EndsWithProcess.class).stream()
+                .filter(client -> !reported.contains(client.instance()))
+                .map(client -> "no reported death of " + client.instance())
+                .toList();
+    }
+
     /** What the workload has yet to do. */
     public static List<String> gapsOfWorkload(History history) {
         List<String> gaps = new ArrayList<>();
@@ -78,6 +101,7 @@ public final class Coverage {
 
     static List<String> gaps(History history) {
         List<String> gaps = gapsOfWorkload(history);
+        gaps.addAll(gapsOfAgents(history));
         List<Phase> phases = history.all(Phase.class);
         if (phases.stream().allMatch(phase -> phase.name().equals(HEALTHY))) {
             gaps.add("no fault");

@@ -18,8 +18,14 @@ public sealed interface Event {
     /** From now on, these nodes must serve: they are healthy and connected to a healthy majority. */
     record Phase(long at, String name, Set<Integer> serving) implements Event {}
 
-    /** A client was frozen, killed, cut off, or slow to start. */
+    /** A client or its agent was frozen, killed, cut off, or slow to start. */
     record ClientFault(long from, long until, String instance) implements Event {}
+
+    /** The process of a client was killed. It still lived at the first time, and had exited at the second. */
+    record Killed(long from, long until, String instance) implements Event {}
+
+    /** A client declares that its work ends with its process, so its agent must report its death. */
+    record EndsWithProcess(String instance) implements Event {}
 
     /** A client library has started the work of a primary, and handed it these checkpoints. */
     record Began(long at, String pool, String instance, long epoch, Map<String, Stamp> checkpoints) implements Event {}
@@ -96,10 +102,14 @@ public sealed interface Event {
     record Incident(String text) implements Event {}
 
     /** Change in a watch. */
-    record Change(long index, String pool, String kind, long epoch, String to) {
+    record Change(long index, String pool, String kind, String cause, long epoch, String to) {
 
         boolean isGrant() {
             return kind.equals("CHANGE_KIND_GRANTED");
+        }
+
+        boolean endsLease() {
+            return kind.equals("CHANGE_KIND_VACATED") && epoch > 0;
         }
     }
 

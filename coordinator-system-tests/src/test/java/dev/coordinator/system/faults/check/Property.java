@@ -18,6 +18,8 @@ public enum Property {
     NO_DECISION_LOST(StateChecks::lostDecisions),
     /** Guarantee 5. */
     NO_EARLY_END(LeaseChecks::earlyEnds),
+    /** Guarantee 5 for clients: only the death of its process ends a lease against the will of its holder. */
+    LIVING_PROCESS_KEEPS_LEASE(ProcessChecks::earlyEnds),
     LINEARIZABLE_READS(StateChecks::wrongReads),
     GAPLESS_WATCHES(WatchChecks::faultyStreams),
     /** Guarantee 8. */

@@ -10,8 +10,10 @@ import dev.coordinator.system.faults.check.Event.CheckIn;
 import dev.coordinator.system.faults.check.Event.ClientCheckIn;
 import dev.coordinator.system.faults.check.Event.ClientFault;
 import dev.coordinator.system.faults.check.Event.Ended;
+import dev.coordinator.system.faults.check.Event.EndsWithProcess;
 import dev.coordinator.system.faults.check.Event.Held;
 import dev.coordinator.system.faults.check.Event.Incident;
+import dev.coordinator.system.faults.check.Event.Killed;
 import dev.coordinator.system.faults.check.Event.Phase;
 import dev.coordinator.system.faults.check.Event.Read;
 import dev.coordinator.system.faults.check.Event.Replica;
@@ -130,6 +132,60 @@ final class PropertyTest {
     }
 
     @Test
+    void onlyAKilledProcessIsDeclaredDead() {
+        Property property = Property.LIVING_PROCESS_KEEPS_LEASE;
+        ClientCheckIn grant = ofClient(100, 110, 1, 1);
+        CheckIn sameEntry = answer(490, 500, 1, 5);
+        for (String cause : List.of("PROCESS_DIED", "SUPERSEDED", "LEFT")) {
+            Watched end = vacated(5, 1, cause);
+            fails(property, grant, end);
+            fails(property, grant, end, new Ended(nanos(200), "p", "a", 1));
+            holds(property, grant, end, sameEntry, killed(499, 600, "a"));
+            fails(property, grant, end, sameEntry, killed(501, 600, "a"));
+            holds(property, grant, end, answer(490, 500, 1, 4), killed(501, 600, "a"));
+            fails(property, grant, end, sameEntry, killed(499, 600, "b"));
+        }
+        holds(property, grant, vacated(5, 1, "EXPIRED"));
+    }
+
+    @Test
+    void deathOfAnEarlierProcessEndsNoLeaseOfALaterOne() {
+        Property property = Property.LIVING_PROCESS_KEEPS_LEASE;
+        ClientCheckIn grant = ofClient(100, 110, 1, 1);
+        fails(property, killed(50, 99, "a"), grant, vacated(5, 1, "PROCESS_DIED"));
+        holds(property, killed(50, 120, "a"), grant, vacated(5, 1, "PROCESS_DIED"));
+    }
+
+    @Test
+    void successorWaitsForTheEndOfTheWorkTheProcessOrTheLease() {
+        Property property = Property.LIVING_PROCESS_KEEPS_LEASE;
+        ClientCheckIn grant = ofClient(0, 10, 1, 1);
+        Began began = new Began(nanos(20), "p", "a", 1, Map.of());
+        ClientCheckIn successor = new ClientCheckIn(nanos(990), nanos(1_000), "p", "b", 9, 2, ofMillis(900));
+        ClientCheckIn renewal = ofClient(101, 110, 2, 1);
+        holds(property, grant, began, ofClient(99, 110, 2, 1), successor);
+        fails(property, grant, began, renewal, successor);
+        holds(property, grant, began, renewal, successor, new Ended(nanos(999), "p", "a", 1));
+        fails(property, grant, began, renewal, successor, new Ended(nanos(1_001), "p", "a", 1));
+        holds(property, grant, began, renewal, successor, killed(999, 1_100, "a"));
+        fails(property, grant, began, renewal, successor, killed(1_001, 1_100, "a"));
+        holds(property, grant, renewal, successor);
+    }
+
+    @Test
+    void runWithAgentsNeedsAReportedDeathOfEachClient() {
+        History history = history(COMPLETE).add(new EndsWithProcess("a"));
+        assertThat(Property.violations(history))
+                .isEqualTo(Map.of(Property.EXERCISED, List.of("no reported death of a")));
+
+        history.add(killed(1_600, 1_610, "a")).add(vacated(1_700, 3, "PROCESS_DIED"));
+
+        assertThat(Property.violations(history)).isEmpty();
+        assertThat(Coverage.countsOfDeaths(history))
+                .isEqualTo(Map.of("leases ended by agents", 1L, "leases ended by restarts", 0L));
+    }
+
+    @Test
     void answeredDecisionsStay() {
         Property property = Property.NO_DECISION_LOST;
         fails(property, answer(0, 10, 1, 7), answer(20, 30, 2, 7));
@@ -173,7 +229,7 @@ final class PropertyTest {
     @Test
     void watchesAgreeOnEveryChange() {
         Property property = Property.GAPLESS_WATCHES;
-        Change vacated = new Change(20, "p", "CHANGE_KIND_VACATED", 1, "");
+        Change vacated = new Change(20, "p", "CHANGE_KIND_VACATED", "CHANGE_CAUSE_EXPIRED", 1, "");
         Watched first = watched("w", 10, 1, "a");
         Watched last = watched("w", 30, 3, "a");
         Watched own = new Watched("w", vacated);
@@ -321,7 +377,15 @@ final class PropertyTest {
     }
 
     private static Watched watched(String stream, long index, long epoch, String to) {
-        return new Watched(stream, new Change(index, "p", "CHANGE_KIND_GRANTED", epoch, to));
+        return new Watched(stream, new Change(index, "p", "CHANGE_KIND_GRANTED", "CHANGE_CAUSE_EXPIRED", epoch, to));
+    }
+
+    private static Watched vacated(long index, long epoch, String cause) {
+        return new Watched("w", new Change(index, "p", "CHANGE_KIND_VACATED", "CHANGE_CAUSE_" + cause, epoch, ""));
+    }
+
+    private static Killed killed(long from, long until, String instance) {
+        return new Killed(nanos(from), nanos(until), instance);
     }
 
     private static WriteSent sent(String name, long epoch, long number) {
