@@ -250,7 +250,10 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
     }
 
-    /** The first entry of a leader is a tick. */
+    /**
+     * A leader appends an entry at once, even an empty one. In a new cluster it must contain the initial command: after
+     * any other entry, the next leader would take the cluster for an old one, and keep the first version of the rules.
+     */
     @Override
     public void leadershipGained(Leadership leadership) {
         synchronized (lock) {
@@ -258,12 +261,15 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             clock.start(leadership.time());
             LeaderRoute.Local local = new LeaderRoute.Local(leadership.term());
             leaderRoute = local;
+            leadership
+                    .initialCommand()
+                    .map(command -> PendingCommand.of(QuotaKey.LEADER, command, CommandCallback.IGNORED))
+                    .ifPresent(command -> enqueue(command, true));
             if (log != null) {
                 appendNextBatch(local);
                 dispatch();
             }
         }
-        leadership.initialCommand().ifPresent(command -> submit(QuotaKey.LEADER, command, CommandCallback.IGNORED));
     }
 
     @Override

@@ -120,9 +120,8 @@ final class AnnouncementTest {
 
         leader.log.commitAll(leader.replica);
 
-        // Tick of a new leader, rules of a new cluster, the barrier, the empty entry that publishes its commit, the
-        // renewal.
-        assertThat(leader.log.committed()).hasSize(5);
+        // The rules of a new cluster, the barrier, the empty entry that publishes its commit, the renewal.
+        assertThat(leader.log.committed()).hasSize(4);
     }
 
     @Test

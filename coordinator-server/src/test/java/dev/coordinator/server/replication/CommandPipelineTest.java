@@ -9,6 +9,7 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LeaderRoute.InFlightBatches;
@@ -29,17 +30,27 @@ import org.junit.jupiter.api.Test;
 final class CommandPipelineTest {
 
     @Test
-    void firstEntryOfALeaderIsATickWithTheAppliedTime() {
+    void firstEntryOfANewClusterChoosesTheNewestRules() {
         PipelineFixture pipelineFixture = PipelineFixture.following();
 
         pipelineFixture.replica.leadershipGained(new Term(3));
 
-        // In a new cluster the version of the rules follows.
-        assertThat(pipelineFixture.log.waiting()).isEqualTo(2);
+        assertThat(pipelineFixture.log.waiting()).isOne();
         FakeLog.Appended first = pipelineFixture.log.take();
         assertThat(first.term).isEqualTo(new Term(3));
-        assertThat(LogEntryCodec.decode(first.entry).commands()).isEmpty();
+        assertThat(LogEntryCodec.decode(first.entry).commands())
+                .containsExactly(new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber())));
         assertThat(pipelineFixture.timestampOf(first.entry)).isZero();
+    }
+
+    @Test
+    void firstEntryOfALaterLeaderIsATick() {
+        PipelineFixture pipelineFixture = PipelineFixture.leading();
+        pipelineFixture.replica.leadershipLost();
+
+        pipelineFixture.replica.leadershipGained(new Term(3));
+
+        assertThat(commands(pipelineFixture)).containsExactly(0);
     }
 
     @Test

@@ -33,7 +33,7 @@ final class PeerMessageHandlerTest {
         pipelineFixture.log.commitAll(pipelineFixture.replica);
         assertThat(responses).hasSize(1);
         ForwardResponse.Completed completed = (ForwardResponse.Completed) ForwardResponseCodec.decode(responses.get(0));
-        assertThat(completed.logIndex()).isEqualTo(3);
+        assertThat(completed.logIndex()).isEqualTo(2);
         assertThat(completed.commandResults().get(0)).isInstanceOf(CommandResult.CheckInResult.class);
         assertThat(completed.commandResults().get(1)).isEqualTo(CommandResult.BARRIER_PASSED);
     }
@@ -51,7 +51,7 @@ final class PeerMessageHandlerTest {
         pipelineFixture.callbackExecutor.drain();
         ForwardResponse.Completed completed = (ForwardResponse.Completed) ForwardResponseCodec.decode(responses.get(0));
         assertThat(completed.commandResults()).hasSize(many.size());
-        assertThat(completed.logIndex()).isEqualTo(4);
+        assertThat(completed.logIndex()).isEqualTo(3);
     }
 
     @Test

@@ -56,7 +56,7 @@ final class ReplicaReaderTest {
         leader.submit(PipelineFixture.checkIn("p", "a"));
         leader.log.commitAll(leader.replica);
 
-        follower.peers.sent.remove().reply.responded(decided(4));
+        follower.peers.sent.remove().reply.responded(decided(3));
         follower.callbackExecutor.drain();
         queryExecutor.drain();
 
@@ -67,7 +67,7 @@ final class ReplicaReaderTest {
             queryExecutor.drain();
         }
         assertThat(read.calls).containsExactly(1);
-        assertThat(read.logIndex).isEqualTo(4);
+        assertThat(read.logIndex).isEqualTo(3);
     }
 
     @Test

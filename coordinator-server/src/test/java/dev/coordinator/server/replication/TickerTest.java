@@ -32,8 +32,8 @@ final class TickerTest {
 
     private static final QuotaKey CALLER = new QuotaKey("caller");
 
-    /** The tick of a new leader, and the rules of a new cluster. */
-    private static final int AT_THE_START = 2;
+    /** The entry that chooses the rules of a new cluster. */
+    private static final int AT_THE_START = 1;
 
     private final ManualTime time = new ManualTime();
     private final FakeLog log = new FakeLog();
