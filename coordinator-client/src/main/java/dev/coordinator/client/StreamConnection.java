@@ -129,7 +129,10 @@ final class StreamConnection implements CheckInConnection {
         public void onNext(SessionResponse response) {
             eventLoop.execute(() -> {
                 handle(response);
-                requestNext.run();
+                // A closed connection may have shut down the thread of its channel.
+                if (!closed) {
+                    requestNext.run();
+                }
             });
         }
 
