@@ -33,13 +33,13 @@ final class HolderSocket {
     }
 
     /** Begins to listen; empty if a live process does so already. The caller's lock keeps other callers out. */
+    @SuppressWarnings("try") // The directory is only kept open, for its descriptor.
     static synchronized Optional<HolderSocket> tryListen(Path file) throws IOException {
         if (file.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_BYTES) {
             return tryListen(file, file);
         }
         Path directory = Objects.requireNonNull(file.getParent()).toRealPath();
-        DirectoryStream<Path> opened = Files.newDirectoryStream(directory);
-        try (opened) {
+        try (DirectoryStream<Path> opened = Files.newDirectoryStream(directory)) {
             return tryListen(file, descriptorOf(directory).resolve(file.getFileName()));
         }
     }
