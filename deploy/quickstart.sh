@@ -468,7 +468,7 @@ start_instance() {
   for archive in "${client_jar%.jar}"-*.jsa; do
     if [[ -f $archive ]]; then options+=("-XX:SharedArchiveFile=$archive"); fi
   done
-  launch "$1" "$(java_home_or_path java)" "${options[@]}" -Dio.netty.transport.noNative=true -Dslf4j.internal.verbosity=ERROR \
+  launch "$1" "$(java_home_or_path java)" "${options[@]}" -Dio.netty.transport.noNative=true \
     -cp "$client_jar:classes" DemoInstance demo "$1" "$instance_endpoints"
 }
 

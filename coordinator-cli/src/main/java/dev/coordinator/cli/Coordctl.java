@@ -173,9 +173,6 @@ public final class Coordctl {
 
         static void configure() {
             System.setProperty(CONFIGURATION, SilentLogging.class.getName());
-            // The cron library brings SLF4J, which would search for a provider and warn that there is none.
-            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-            System.setProperty("slf4j.internal.verbosity", "ERROR");
         }
     }
 

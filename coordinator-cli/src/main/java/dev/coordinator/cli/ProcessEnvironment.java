@@ -68,8 +68,8 @@ public final class ProcessEnvironment {
     }
 
     private static ZoneId zone() {
-        TzVariable variable = new TzVariable(System.getenv().getOrDefault("TZ", ""));
-        return variable.namesFile() ? variable.zone().orElseGet(ZoneId::systemDefault) : ZoneId.systemDefault();
+        return new TzVariable(System.getenv().getOrDefault("TZ", ""))
+                .correct(ZoneId.systemDefault(), Time.system().instant());
     }
 
     /** The home directory as shells and other tools see it. Java takes its own from the user database. */

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.StateStore;
+import dev.coordinator.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -16,11 +17,12 @@ record ClientHost(Supplier<Optional<LinuxProcess>> process, Predicate<Endpoint> 
 
     private static final BackgroundLog LOG = new BackgroundLog(ClientHost.class);
 
-    static ClientHost real() {
+    static ClientHost real(Time time) {
         return new ClientHost(
                 LinuxProcess::current,
                 UnixEndpoint.class::isInstance,
-                (directory, pool, instanceId) -> StateFiles.store(warning -> LOG.log(Level.WARNING, "{0}", warning))
+                (directory, pool, instanceId) -> StateFiles.store(
+                                warning -> LOG.log(Level.WARNING, "{0}", warning), time)
                         .lock(directory, pool, instanceId));
     }
 

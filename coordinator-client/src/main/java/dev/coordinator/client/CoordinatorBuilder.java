@@ -145,7 +145,7 @@ public final class CoordinatorBuilder {
         return network.isPresent()
                 ? ClientHost.simulated(
                         simulated.map(SimulationContext::stateStore).orElse(StateStore.NONE))
-                : ClientHost.real();
+                : ClientHost.real(time);
     }
 
     ThreadFactory taskThreads() {

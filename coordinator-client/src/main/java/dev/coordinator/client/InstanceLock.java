@@ -42,7 +42,11 @@ final class InstanceLock {
         this.fileId = fileId;
     }
 
-    /** Takes the lock; empty if a live run holds it. */
+    /**
+     * Takes the lock; empty if another process holds it.
+     *
+     * @throws OverlappingFileLockException if this JVM holds it
+     */
     static Optional<InstanceLock> tryLock(Path guardPath, Path path) throws IOException {
         RandomAccessFile guard = new RandomAccessFile(guardPath.toFile(), "rw");
         Optional<InstanceLock> lock = Optional.empty();
@@ -85,11 +89,7 @@ final class InstanceLock {
     }
 
     private static boolean tryLock(RandomAccessFile file) throws IOException {
-        try {
-            return file.getChannel().tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false;
-        }
+        return file.getChannel().tryLock() != null;
     }
 
     /** Returns the device and the inode of the locked file. */

@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.client.internal.StateStore;
+import dev.coordinator.time.Time;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +43,8 @@ final class StateFiles implements StateStore.LockedRuns {
     private static final Pattern RECORD =
             Pattern.compile("(?<body>(?<heading>(?:.*\n){4})runs(?<runs>(?: [0-9]{1,20}){0,17})\n)sum (?<sum>.*)\n");
     private static final int MAX_RECORD_BYTES = 4096;
+    private static final int LOCK_RETRIES = 40;
+    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(50);
     private static final String WAITS = "after a crash, the next run has to wait for the old lease";
 
     private final InstanceLock lock;
@@ -59,11 +65,12 @@ final class StateFiles implements StateStore.LockedRuns {
     }
 
     /** Returns the store of real directories. */
-    static StateStore store(Consumer<String> warnings) {
-        return store(LOCAL_FILE_SYSTEMS, StateProof.bootId(), warnings);
+    static StateStore store(Consumer<String> warnings, Time time) {
+        return store(LOCAL_FILE_SYSTEMS, StateProof.bootId(), warnings, time);
     }
 
-    static StateStore store(Set<String> localFileSystems, Optional<String> bootId, Consumer<String> warnings) {
+    static StateStore store(
+            Set<String> localFileSystems, Optional<String> bootId, Consumer<String> warnings, Time time) {
         return (root, pool, instanceId) -> {
             Consumer<String> named = warning -> warnings.accept(pool + "/" + instanceId + " " + warning);
             if (bootId.isEmpty()) {
@@ -80,7 +87,12 @@ final class StateFiles implements StateStore.LockedRuns {
                             + ") is not known to be local: " + WAITS);
                     return NONE;
                 }
-                return lock(directory, pool, instanceId, bootId.get(), named);
+                return lock(directory, pool, instanceId, bootId.get(), named, time);
+            } catch (SocketException | UnsupportedOperationException e) {
+                named.accept("the state directory " + root
+                        + " is not used, because this process can't create a socket there (" + e.getMessage() + "): "
+                        + WAITS);
+                return NONE;
             } catch (IOException e) {
                 throw new UncheckedIOException("can't use the state directory " + root + ": " + e, e);
             }
@@ -88,17 +100,34 @@ final class StateFiles implements StateStore.LockedRuns {
     }
 
     private static StateFiles lock(
-            Path directory, String pool, String instanceId, String bootId, Consumer<String> warnings)
+            Path directory, String pool, String instanceId, String bootId, Consumer<String> warnings, Time time)
             throws IOException {
         String name = fileName(instanceId) + "@java";
         Path lockFile = directory.resolve(name + ".lock");
-        InstanceLock lock = InstanceLock.tryLock(directory.resolve(name + ".guard"), lockFile)
+        InstanceLock lock = awaitLock(directory.resolve(name + ".guard"), lockFile, time)
                 .orElseThrow(() -> new IllegalStateException("another run of " + instanceId + " of " + pool
                         + " is alive on this host: it has locked " + lockFile
                         + ". Stop it first, or give each process its own instance id"));
         String heading = "coordinator java client, state 1\npool " + pool + "\ninstance " + instanceId + "\nlock "
                 + bootId + " " + lock.fileId() + "\n";
         return new StateFiles(lock, directory.resolve(name + ".state"), heading, warnings);
+    }
+
+    /** Waits a little for another process, because a killed one keeps its lock until its memory is freed. */
+    private static Optional<InstanceLock> awaitLock(Path guard, Path lockFile, Time time) throws IOException {
+        try {
+            Optional<InstanceLock> lock = InstanceLock.tryLock(guard, lockFile);
+            for (int retry = 0; lock.isEmpty() && retry < LOCK_RETRIES; retry++) {
+                time.sleep(LOCK_RETRY_DELAY);
+                lock = InstanceLock.tryLock(guard, lockFile);
+            }
+            return lock;
+        } catch (OverlappingFileLockException heldInThisJvm) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
     }
 
     private static String fileSystemOf(Path directory) {

@@ -55,7 +55,7 @@ final class DefaultMembershipTest {
                 },
                 new DefaultMembership.ClientContext(
                         clock,
-                        ClientHost.real(),
+                        ClientHost.real(new ManualTime()),
                         SAME_THREAD,
                         new ConnectionManager(
                                 Endpoint.parseAll("n1"),

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.client.internal.StateStore;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +26,7 @@ final class StateFilesTest {
     @TempDir
     Path root;
 
+    private final ManualTime time = new ManualTime();
     private final List<String> warnings = new ArrayList<>();
 
     @Test
@@ -60,18 +64,36 @@ final class StateFilesTest {
     }
 
     @Test
+    void runWaitsForAProcessThatIsStillExiting() throws Exception {
+        StateStore store = store("boot");
+        Incarnation killed = endedRun(store, root);
+        Path lock = root.resolve("billing.d/a@java.lock");
+        HolderSocket exiting = HolderSocket.tryListen(
+                        lock.resolveSibling("@java-" + Files.getAttribute(lock, "unix:ino") + ".sock"))
+                .orElseThrow();
+
+        CompletableFuture<Incarnation> next =
+                CompletableFuture.supplyAsync(() -> endedRun(store, root), task -> new Thread(task).start());
+        time.awaitTimer(Duration.ofMillis(50));
+        exiting.close();
+        time.advance(Duration.ofMillis(50));
+
+        assertThat(next.get().supersedes()).containsExactly(killed.number());
+    }
+
+    @Test
     void recordWithoutProofIsIgnoredWithAWarning() throws IOException {
         endedRun(store("boot"), root);
         assertThat(endedRun(store("next-boot"), root).supersedes()).isEmpty();
         Files.writeString(root.resolve(RECORD), "torn");
         assertThat(endedRun(store("next-boot"), root).supersedes()).isEmpty();
-        StateStore networked = StateFiles.store(Set.of(), StateProof.bootId(), warnings::add);
+        StateStore networked = StateFiles.store(Set.of(), StateProof.bootId(), warnings::add, time);
         assertThat(endedRun(networked, root).supersedes()).isEmpty();
         assertThat(warnings).hasSize(3);
     }
 
     private StateStore store(String bootId) throws IOException {
-        return StateFiles.store(Set.of(Files.getFileStore(root).type()), Optional.of(bootId), warnings::add);
+        return StateFiles.store(Set.of(Files.getFileStore(root).type()), Optional.of(bootId), warnings::add, time);
     }
 
     private static RecordedRun begin(StateStore store, Path directory) {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,7 +25,7 @@ public record TzVariable(String value) {
     private static final String FIXED_OFFSET = "([A-Za-z]{3,}|<[^>]+>)([+-]?[0-9:]+)?";
 
     /** Returns the zone that the variable names or whose file it names; empty if there is none that Java knows. */
-    public Optional<ZoneId> zone() {
+    Optional<ZoneId> zone() {
         String name = value.replaceFirst("^:", "").replaceFirst("^posix/", "");
         Set<String> known = ZoneId.getAvailableZoneIds();
         return (namesFile() ? nameOfFile(name, known) : Optional.of(name))
@@ -31,13 +33,31 @@ public record TzVariable(String value) {
                 .map(ZoneId::of);
     }
 
-    public boolean namesFile() {
+    private boolean namesFile() {
         return value.startsWith("/") || value.startsWith(":/");
     }
 
-    /** Whether the variable may stand for a daylight saving time that coordctl can't follow. */
-    public boolean hasUnknownRules() {
-        return !value.isEmpty() && !value.matches(FIXED_OFFSET) && zone().isEmpty();
+    /**
+     * Returns the zone of this process.
+     *
+     * @param ofJava Java's default zone. It has the true offset, which the name of a file may not: a container can mount
+     *     the host's zone over the file of UTC
+     */
+    public ZoneId correct(ZoneId ofJava, Instant now) {
+        if (!namesFile()) {
+            return ofJava;
+        }
+        ZoneOffset offset = ofJava.getRules().getOffset(now);
+        return zone().filter(zone -> offset.equals(zone.getRules().getOffset(now))
+                        || offset.equals(zone.getRules().getStandardOffset(now)))
+                .orElse(ofJava);
+    }
+
+    /** Whether the variable may stand for a daylight saving time that the zone in use doesn't have. */
+    public boolean hasUnknownRules(ZoneId inUse) {
+        return !value.isEmpty()
+                && !value.matches(FIXED_OFFSET)
+                && zone().filter(zone -> !namesFile() || zone.equals(inUse)).isEmpty();
     }
 
     private static Optional<String> nameOfFile(String name, Set<String> known) {

@@ -167,7 +167,7 @@ public final class RunCommand extends CliCommand {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
         }
         scheduleOptions
-                .zoneWarning(new TzVariable(context.environmentVariable("TZ")))
+                .zoneWarning(new TzVariable(context.environmentVariable("TZ")), context::zone)
                 .ifPresent(this::report);
         return job.map(definition -> new JobRunner(definition, this::report, scheduleTime.orElseGet(context::time)));
     }

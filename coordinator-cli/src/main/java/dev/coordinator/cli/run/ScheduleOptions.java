@@ -77,8 +77,8 @@ final class ScheduleOptions {
     }
 
     /** Returns a warning if the schedule would use a zone of the host whose rules aren't known. */
-    Optional<String> zoneWarning(TzVariable variable) {
-        return schedule != null && zone == null && variable.hasUnknownRules()
+    Optional<String> zoneWarning(TzVariable variable, Supplier<ZoneId> hostZone) {
+        return schedule != null && zone == null && variable.hasUnknownRules(hostZone.get())
                 ? Optional.of("TZ is '" + variable.value() + "', which names no known time zone. The schedule keeps"
                         + " today's offset all year. Give --time-zone, such as Europe/Berlin.")
                 : Optional.empty();

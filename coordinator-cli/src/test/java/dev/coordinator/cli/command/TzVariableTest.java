@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TzVariableTest {
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+    private static final Instant SUMMER = Instant.parse("2026-07-01T00:00:00Z");
 
     @ParameterizedTest
     @ValueSource(strings = {"Europe/Berlin", ":Europe/Berlin", "posix/Europe/Berlin"})
@@ -29,18 +32,33 @@ final class TzVariableTest {
 
         assertThat(new TzVariable(":" + link).zone()).contains(BERLIN);
         assertThat(new TzVariable(file.toString()).zone()).contains(BERLIN);
-        assertThat(new TzVariable(":" + link).hasUnknownRules()).isFalse();
+        assertThat(new TzVariable(":" + link).hasUnknownRules(BERLIN)).isFalse();
+        for (int hours = 1; hours <= 2; hours++) {
+            assertThat(new TzVariable(":" + link).correct(ZoneOffset.ofHours(hours), SUMMER))
+                    .isEqualTo(BERLIN);
+        }
+    }
+
+    @Test
+    void aFileThatHasAnotherOffsetThanItsNameIsNotBelieved(@TempDir Path root) throws IOException {
+        Path mountedOver =
+                Files.createFile(Files.createDirectory(root.resolve("zoneinfo")).resolve("UTC"));
+        TzVariable variable = new TzVariable(":" + mountedOver);
+        ZoneOffset ofJava = ZoneOffset.ofHours(1);
+
+        assertThat(variable.correct(ofJava, SUMMER)).isEqualTo(ofJava);
+        assertThat(variable.hasUnknownRules(ofJava)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "UTC", "UTC0", "JST-9", "<+0530>-5:30", "EST5EDT"})
     void knownZonesAndFixedOffsetsNeedNoWarning(String value) {
-        assertThat(new TzVariable(value).hasUnknownRules()).isFalse();
+        assertThat(new TzVariable(value).hasUnknownRules(ZoneOffset.UTC)).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"CET-1CEST,M3.5.0,M10.5.0/3", "CET-1CEST", "Europe/Berln", ":/no/such/file", "/"})
     void otherValuesHaveUnknownRules(String value) {
-        assertThat(new TzVariable(value).hasUnknownRules()).isTrue();
+        assertThat(new TzVariable(value).hasUnknownRules(ZoneOffset.UTC)).isTrue();
     }
 }

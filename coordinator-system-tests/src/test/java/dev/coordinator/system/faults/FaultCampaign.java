@@ -108,7 +108,7 @@ final class FaultCampaign {
                         .toList();
             // The victims take turns. With seven faults in a round, four rounds hit each of four clients with each.
             case "agent-tour" ->
-                plans("nodes=3 TLS AGENTS FORK_EXITS:1 FORK_OUTLIVES_PRIMARY:1 FREEZE_PRIMARY:1"
+                plans("nodes=3 TLS AGENTS FORK_EXITS:1 FORK_OUTLIVES_PRIMARY:1" + " FREEZE_PRIMARY:1".repeat(count(4))
                         + (" CLOSE_SOCKETS:1 CRASH_PRIMARY:1 KILL_AGENT:1 RESTART_PRIMARY:1 FREEZE_AGENT:1"
                                         + " REUSE_PROCESS_ID:1 KILL_AGENT_AND_PRIMARY:1")
                                 .repeat(count(4)));
