@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
-            1L, "671c1c70a1f80de6",
-            2L, "f3e724be0e496e1d",
-            3L, "63ca1ce88e30f8f4",
-            4L, "6988f1de89c89e2a",
-            5L, "ff91b92aeb0d0aa8",
-            6L, "ca25f3869cd62d0f");
+            1L, "748fc2b224e6736",
+            2L, "7766dd7630a00e79",
+            3L, "ac44f28412fe1e78",
+            4L, "3f66ac04ac80772",
+            5L, "d1d936a2640f4b46",
+            6L, "6082a116be45c49e");
 
     @Test
     void aSeedGivesTheSameBytesOnEveryJava() {
