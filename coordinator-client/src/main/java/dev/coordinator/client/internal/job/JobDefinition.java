@@ -8,14 +8,20 @@ import java.util.regex.Pattern;
  *
  * @param catchUp how long after its due time a run may still start
  * @param repeatsInterrupted whether an interrupted run is started again; otherwise it is only reported
+ * @param scheduleText the cron expression as the user wrote it, for operators; may be empty
  */
-public record JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
+public record JobDefinition(
+        String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted, String scheduleText) {
 
     public static final Duration DEFAULT_CATCH_UP = Duration.ofDays(1);
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
+
+    public JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
+        this(name, schedule, catchUp, repeatsInterrupted, "");
+    }
 
     /**
      * Returns the name if it is valid.

@@ -82,6 +82,11 @@ public final class JobRunner {
         return commit(membership, epoch, end.toJson());
     }
 
+    /** Commits the end of a run of a program, which has succeeded if its status is 0. The future never fails. */
+    public CompletableFuture<?> finish(Membership membership, Epoch epoch, int exitStatus) {
+        return finish(membership, epoch, exitStatus == 0);
+    }
+
     /** Takes back the start of a run that has not begun, so that the next primary starts it. The future never fails. */
     public CompletableFuture<?> cancel(Membership membership, Epoch epoch) {
         return commit(membership, epoch, beforeStart);
