@@ -34,6 +34,9 @@ public record Change(
     /** Maximum number of candidates in a change. */
     public static final int MAX_CANDIDATES = 8;
 
+    /** From this length on, the time between two primaries is an outage even if the handover was planned. */
+    public static final long LONG_HANDOVER_MILLIS = 60_000;
+
     public Change {
         rankedCandidates = List.copyOf(rankedCandidates);
     }
@@ -54,6 +57,34 @@ public record Change(
 
     public ChangeCause cause() {
         return trigger.cause();
+    }
+
+    /** Whether it is a step of a planned handover: the primary was working, and stops in order. */
+    public boolean isPlanned() {
+        boolean isStep = kind.changesLease() && kind != ChangeKind.DRAIN_CALLED_OFF;
+        return isStep
+                && trigger.missedCheckIns() == 0
+                && switch (cause()) {
+                    case SWITCHOVER, SCHEDULED, FAILBACK, CORDONED, RELEASED, LEFT -> true;
+                    default -> false;
+                };
+    }
+
+    /**
+     * With GRANTED and VACATED: how long the application has had no working primary, in cluster time. A silent primary
+     * keeps its lease, so this counts from its last check-in. A dead process is reported at once, so that outage counts
+     * from the report. A planned handover is no outage unless it takes long. After the primary has left it never is,
+     * because the pool may have been idle.
+     */
+    public long outageMillis() {
+        if (isPlanned()) {
+            return vacantForMillis >= LONG_HANDOVER_MILLIS && cause() != ChangeCause.LEFT ? vacantForMillis : 0;
+        }
+        return switch (cause()) {
+            case FIRST -> 0;
+            case PROCESS_DIED -> vacantForMillis;
+            default -> Math.max(vacantForMillis, previousSilentForMillis);
+        };
     }
 
     /**

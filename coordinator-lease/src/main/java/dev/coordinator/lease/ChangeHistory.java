@@ -17,6 +17,11 @@ final class ChangeHistory {
     static final int MAX_GRANTS = 64;
     static final int MAX = 2 * MAX_GRANTS;
 
+    private static final int FAILURES_OF_A_CRASH_LOOP = 5;
+
+    /** A program that crashes may still leave in order, but so does each instance in a deployment. */
+    private static final int RESTARTS_PER_FAILURE = 3;
+
     private final Deque<Change> changes = new ArrayDeque<>(2);
     private int grants;
 
@@ -91,6 +96,47 @@ final class ChangeHistory {
             }
         }
         return false;
+    }
+
+    /**
+     * Time by the wall clock since which the pool has changed its primary often enough for a crash loop, if that time
+     * is recent: 5 times after a failure, or 15 times after a restart. 0 if it never has.
+     */
+    long crashLoopSinceWallMillis() {
+        if (grants < FAILURES_OF_A_CRASH_LOOP) {
+            return 0;
+        }
+        int restarts = 0;
+        for (Iterator<Change> each = changes.descendingIterator(); each.hasNext(); ) {
+            Change change = each.next();
+            if (isGrant(change)) {
+                restarts += switch (change.cause()) {
+                    case EXPIRED, PROCESS_DIED, SUPERSEDED, UNELECTABLE -> RESTARTS_PER_FAILURE;
+                    case LEFT, RELEASED -> 1;
+                    default -> 0;
+                };
+            }
+            if (restarts >= FAILURES_OF_A_CRASH_LOOP * RESTARTS_PER_FAILURE) {
+                return change.wallMillis();
+            }
+        }
+        return 0;
+    }
+
+    /** Time by the wall clock since which no change was removed; 0 if none can have been. */
+    long completeSinceWallMillis() {
+        long since = 0;
+        if (grants == MAX_GRANTS && first(true).cause() != Change.ChangeCause.FIRST) {
+            since = first(true).wallMillis();
+        }
+        return changes.size() == MAX ? Math.max(since, first(false).wallMillis()) : since;
+    }
+
+    private Change first(boolean grant) {
+        return changes.stream()
+                .filter(change -> isGrant(change) == grant)
+                .findFirst()
+                .orElseThrow();
     }
 
     List<Change> toList() {

@@ -203,6 +203,24 @@ public final class LeaseStateMachine {
     }
 
     /**
+     * Lists the histories of pools in order of name.
+     *
+     * @param after returns only pools after this name
+     * @param max approximate number of changes and instances in the result; each pool counts as one more
+     */
+    public List<HistoryView> histories(Optional<PoolName> after, int max) {
+        List<HistoryView> views = new ArrayList<>();
+        int room = max;
+        for (Iterator<Pool> rest = pools.from("", after).values().iterator(); rest.hasNext() && room > 0; ) {
+            Pool pool = rest.next();
+            HistoryView view = HistoryView.of(pool);
+            views.add(view);
+            room -= 1 + view.changes().size() + pool.instances().size();
+        }
+        return views;
+    }
+
+    /**
      * Forecasts what would happen if the primary of a pool failed now. Simulated on a copy; does not change the state.
      */
     public Optional<Explanation> explain(PoolName name) {

@@ -431,6 +431,14 @@ final class Pool {
         return changeHistory.toList();
     }
 
+    long historyCompleteSinceWallMillis() {
+        return changeHistory.completeSinceWallMillis();
+    }
+
+    long crashLoopSinceWallMillis() {
+        return changeHistory.crashLoopSinceWallMillis();
+    }
+
     /** Instance that was granted the epoch, if the history contains the grant. */
     Optional<InstanceId> primaryOf(long epoch) {
         return changeHistory.primaryOf(epoch);

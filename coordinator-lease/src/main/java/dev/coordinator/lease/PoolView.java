@@ -24,6 +24,7 @@ import java.util.SortedMap;
  * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE} and a primary that is late
  * @param dualClaims the latest dual claims, oldest first
  * @param idle whether all instances have left in order, so that none wants the lease
+ * @param crashLoopSinceWallMillis since then, the primary has failed 5 times or restarted 15 times; 0 if it never has
  * @param ownSettings the settings that an operator has set
  */
 public record PoolView(
@@ -47,6 +48,7 @@ public record PoolView(
         List<DualClaim> dualClaims,
         Optional<Change> lastChange,
         boolean idle,
+        long crashLoopSinceWallMillis,
         SettingsOverrides ownSettings,
         TimingSource timingSource,
         PoolCheckpoints checkpoints) {
@@ -93,6 +95,7 @@ public record PoolView(
                 pool.dualClaims(),
                 pool.lastLeaseChange(),
                 pool.isIdle(),
+                pool.crashLoopSinceWallMillis(),
                 pool.settingsOverrides(),
                 TimingSource.of(pool),
                 pool.checkpoints());

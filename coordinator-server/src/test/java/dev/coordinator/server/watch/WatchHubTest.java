@@ -309,6 +309,7 @@ final class WatchHubTest {
                         List.of(),
                         Optional.empty(),
                         false,
+                        0,
                         SettingsOverrides.NONE,
                         PoolView.TimingSource.DEFAULT,
                         PoolCheckpoints.NONE))

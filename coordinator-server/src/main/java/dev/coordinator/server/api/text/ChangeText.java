@@ -11,24 +11,44 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Description of a change for people, which coordctl, the web console and webhooks use. */
 public final class ChangeText {
 
+    /** The comments that the lease rules store when an application has changed its TTL. */
+    private static final Pattern STATED_LEASE =
+            Pattern.compile("states a lease of (\\d{1,12}) ms|no longer states a lease");
+
     private ChangeText() {}
 
-    /**
-     * "app-2 is primary, epoch 18, after app-1: switchover; took over 73ms after the lease ended; by alice: deploy 42".
-     */
+    /** "app-2 is primary, epoch 18, after app-1: switchover; the handover took 73ms; by alice: deploy 42". */
     public static String of(Change change) {
+        Requester requester = change.trigger().requester();
+        if (change.kind() == ChangeKind.SETTINGS_CHANGED
+                && change.cause() == ChangeCause.NONE
+                && requester.name().startsWith("instance ")) {
+            Matcher stated = STATED_LEASE.matcher(requester.comment());
+            if (stated.matches()) {
+                return statedLease(requester.name(), stated);
+            }
+        }
         String details = Stream.of(cause(change), gap(change))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        String attribution = attribution(change.trigger().requester());
+        String attribution = attribution(requester);
         String before = attribution.isEmpty() ? "" : details.isEmpty() ? " " : "; ";
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
+    }
+
+    private static String statedLease(String instance, Matcher stated) {
+        return stated.group(1) == null
+                ? "the lease TTL is the default again, because no instance asks for another"
+                : "the lease TTL is " + DurationText.exact(Long.parseLong(stated.group(1))) + ", as " + instance
+                        + " asks";
     }
 
     public static Severity severity(ChangeKind kind) {
@@ -110,6 +130,7 @@ public final class ChangeText {
             case NONE, REQUESTED -> ""; // Clear from the operator's name.
             case EXPIRED -> expiry(change);
             case PROCESS_DIED -> "the process has died";
+            case SUPERSEDED -> "the process was restarted";
             case FIRST -> "the pool's first primary";
             case ANSWER_LOST -> "it had not received the last response";
             case LAPSED -> "it has expired";
@@ -135,9 +156,8 @@ public final class ChangeText {
 
     /** For how long the pool had no primary, or no working one. */
     private static String gap(Change change) {
-        long vacant = change.vacantForMillis();
-        long silent = change.previousSilentForMillis();
         if (change.kind() == ChangeKind.VACATED) {
+            long silent = change.previousSilentForMillis();
             return change.cause() == ChangeCause.EXPIRED && silent > 0 && !hasExpiredWhileStopping(change)
                     ? "last seen " + DurationText.rough(silent) + " before"
                     : "";
@@ -145,15 +165,19 @@ public final class ChangeText {
         if (change.kind() != ChangeKind.GRANTED || change.cause() == ChangeCause.FIRST) {
             return "";
         }
-        String waited = vacant == 0 ? "at once" : DurationText.rough(vacant) + " after the lease ended";
-        String seen = silent > vacant && change.from().isPresent()
-                ? "; " + name(change.from()) + " was last seen " + DurationText.rough(silent) + " before"
-                : "";
-        return vacant == 0 && seen.isEmpty() ? "" : "took over " + waited + seen;
+        if (change.outageMillis() > 0) {
+            return "no working primary for " + DurationText.rough(change.outageMillis());
+        }
+        long vacant = change.vacantForMillis();
+        if (vacant == 0) {
+            return "";
+        }
+        return (vacant < Change.LONG_HANDOVER_MILLIS ? "the handover took " : "no primary for ")
+                + DurationText.rough(vacant);
     }
 
     /** Without an operator, the comment is the reason that the instance reported. */
-    static String attribution(Requester requester) {
+    public static String attribution(Requester requester) {
         if (requester.name().isEmpty()) {
             return requester.comment().isEmpty() ? "" : "reported reason: " + requester.comment();
         }

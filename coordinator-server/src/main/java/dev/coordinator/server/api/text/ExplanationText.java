@@ -97,7 +97,7 @@ public final class ExplanationText {
             case LATER_ID -> "is equal in everything else, and its id sorts later";
             case CORDONED -> "is cordoned by an operator";
             case PAUSED -> "did not hold the lease last, and the pool is paused";
-            case NOT_THE_TARGET -> "another instance was selected";
+            case NOT_THE_TARGET -> "is not the instance that was selected";
             case EVICTED -> "was evicted by an operator";
             case NOT_ITS_TURN -> "ranks higher, but another instance was chosen already";
         };

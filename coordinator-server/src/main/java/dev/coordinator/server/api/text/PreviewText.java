@@ -66,6 +66,12 @@ public final class PreviewText {
             say("If " + primary + " didn't stop within "
                     + DurationText.rough(before.settings().drainTimeoutMillis()) + ", it would stay primary.");
         }
+        long silent = PoolFindings.overdueMillis(before);
+        if (silent > 0) {
+            say("Warning: " + primary + " has not checked in for " + DurationText.rough(silent)
+                    + ". If it is dead, it can't hand over, and " + successor() + " must wait until the lease ends in "
+                    + DurationText.atMost(before.leaseRemainingMillis()) + ".");
+        }
         say("Between that stop and the next check-in of " + successor() + ", the pool has no primary." + lastGap());
         result.successor()
                 .flatMap(id -> copy.instance(before.name(), id))

@@ -23,9 +23,13 @@ final class ChangeTextTest {
     /** The lease of a killed primary continues while no instance works: users notice a longer gap than the cluster. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            EXPIRED     | 73 | 5873 | lease expired after 4 missed check-ins; took over 73ms after the lease ended; a was last seen 5.8s before
-            EXPIRED     | 73 | 73   | lease expired after 4 missed check-ins; took over 73ms after the lease ended
-            SWITCHOVER  | 0  | 9000 | switchover; took over at once; a was last seen 9s before
+            EXPIRED     | 73 | 5873 | lease expired after 4 missed check-ins; no working primary for 5.8s
+            EXPIRED     | 73 | 73   | lease expired after 4 missed check-ins; no working primary for 73ms
+            SWITCHOVER  | 73 | 9000 | switchover; the handover took 73ms
+            SWITCHOVER  | 90000 | 90000 | switchover; no working primary for 1m 30s
+            LEFT        | 90000 | 99000 | left; no primary for 1m 30s
+            PROCESS_DIED | 80 | 9000 | the process has died; no working primary for 80ms
+            SUPERSEDED  | 0  | 9000 | the process was restarted; no working primary for 9s
             SWITCHOVER  | 0  | 0    | switchover
             FIRST       | 50 | 0    | the pool's first primary
             UNSAFE_NOW  | 0  | 0    | unsafe now
@@ -35,6 +39,22 @@ final class ChangeTextTest {
 
         assertThat(ChangeText.of(change(ChangeKind.GRANTED, trigger, vacant, silent, 0)))
                 .isEqualTo("b is primary, epoch 18, after a: " + reason);
+    }
+
+    @Test
+    void aSwitchoverFromADeadPrimaryIsAnOutage() {
+        Trigger trigger = new Trigger(ChangeCause.SWITCHOVER, Requester.NONE, 4);
+
+        assertThat(ChangeText.of(change(ChangeKind.GRANTED, trigger, 73, 40_000, 0)))
+                .endsWith("switchover; no working primary for 40s");
+    }
+
+    @Test
+    void aTtlOfTheApplicationIsADuration() {
+        Trigger trigger = new Trigger(ChangeCause.NONE, new Requester("instance b", "states a lease of 40000 ms"), 0);
+
+        assertThat(ChangeText.of(change(ChangeKind.SETTINGS_CHANGED, trigger, 0, 0, 0)))
+                .isEqualTo("the lease TTL is 40s, as instance b asks");
     }
 
     @Test
