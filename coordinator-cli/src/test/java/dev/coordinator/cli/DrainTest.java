@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobResult;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -153,6 +157,81 @@ class DrainTest {
         golden.check(0, drain(""));
 
         assertThat(pools.operations).containsExactly("idle: cordon a1", "orders: switch to c1", "orders: cordon a1");
+    }
+
+    @Test
+    void aPrimaryHandsOverAfterItsJobHasEndedAndOtherPoolsDoNotWait() {
+        pools.add("backup", "a1", "b1", "c1");
+        pools.add("orders", "a1", "b1", "c1");
+        Job.Builder job = pools.startJob("backup", "nightly");
+        golden.check(0, drain("--dry-run"));
+        AtomicInteger looks = new AtomicInteger();
+        pools.beforePlan = request -> {
+            if (request.getPool().equals("backup") && looks.incrementAndGet() == 20) {
+                pools.operations.add("backup: job ends");
+                job.setResult(JobResult.JOB_RESULT_OK);
+            }
+            return request;
+        };
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(pools.operations)
+                .containsExactly(
+                        "orders: switch to c1",
+                        "orders: cordon a1",
+                        "backup: job ends",
+                        "backup: switch to b1",
+                        "backup: cordon a1");
+    }
+
+    @Test
+    void aJobThatDoesNotEndIsOnlyInterruptedOnRequest() {
+        pools.add("backup", "a1", "b1", "c1");
+        pools.startJob("backup", "nightly");
+        pools.add("elsewhere", "b1", "a1", "c1");
+        pools.startJob("elsewhere", "nightly");
+
+        golden.check(1, drain("--wait-for-jobs 5s"));
+        assertThat(pools.operations).containsExactly("elsewhere: cordon a1");
+        golden.check(0, drain("--interrupt-jobs"));
+
+        assertThat(pools.primaries()).containsExactly("c1", "b1");
+    }
+
+    @Test
+    void aJobIsSparedEvenIfTheNodeIsTooOldToKnowOfIt() {
+        pools.add("backup", "a1", "b1");
+        pools.startJob("backup", "nightly");
+        pools.beforePlan = request -> request.toBuilder().setInterruptJobs(true).build();
+
+        assertThat(drain("--wait-for-jobs 2s").status()).isEqualTo(1);
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
+    void poolsWhoseInstancesHaveLeftTheHostDoNotFailTheDrain() {
+        for (String pool : List.of("finished", "finished-and-paused", "finished-twice")) {
+            pools.add(pool, "a1").clearPrimary();
+            pools.instance(pool, "a1").setLive(false).setLeft(true);
+        }
+        pools.pool("finished-and-paused").setPaused(true);
+        pools.cordon("finished-twice", "a1", "").setRemainingMs(600_000);
+        pools.add("rest-is-cordoned", "b1", "a1").clearPrimary();
+        pools.instance("rest-is-cordoned", "a1").setLive(false).setLeft(true);
+        pools.cordon("rest-is-cordoned", "b1", "bad disk");
+
+        golden.check(0, drain(""));
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
+    void aPlanOfSeveralPagesIsComplete() {
+        IntStream.range(100, 250).forEach(number -> pools.add("alone-" + number, "a1"));
+
+        assertThat(drain("--dry-run").out()).contains("150 pools: 150 left.");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.coordinator.cli;
 
 import com.google.rpc.Code;
+import dev.coordinator.server.api.drain.DrainPlan;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.CordonResponse;
@@ -8,13 +9,18 @@ import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.PreviewDrainRequest;
+import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Suspension;
 import dev.coordinator.v1.SwitchOverResponse;
@@ -31,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Pools of a fake node that follow switchovers and cordons. Instance {@code a1} has the label {@code host=a}. */
 final class FakePools {
@@ -49,9 +56,13 @@ final class FakePools {
     /** Pools whose handovers are cancelled. */
     final Set<String> stubborn = ConcurrentHashMap.newKeySet();
 
+    /** Runs before each plan of a drain. It may change the pools, and returns the request that the node sees. */
+    volatile UnaryOperator<PreviewDrainRequest> beforePlan = request -> request;
+
     FakePools(FakeNode node) {
         serve(node, PoolServiceGrpc.getListPoolsMethod(), this::page);
         serve(node, PoolServiceGrpc.getGetPoolMethod(), this::read);
+        serve(node, OverviewServiceGrpc.getPreviewDrainMethod(), this::planDrain);
         serve(node, PoolServiceGrpc.getListInstancesMethod(), request -> {
             ListInstancesResponse.Builder response = ListInstancesResponse.newBuilder();
             instancesOf(request.getPool()).values().forEach(response::addInstances);
@@ -109,6 +120,36 @@ final class FakePools {
                                 ? ""
                                 : page.getPools(PAGE_SIZE - 1).getName())
                 .build();
+    }
+
+    /** Plans with the code of a real node. */
+    private PreviewDrainResponse planDrain(PreviewDrainRequest sent) {
+        PreviewDrainRequest request = beforePlan.apply(sent);
+        DrainPlan plan = new DrainPlan(request);
+        List<Pool.Builder> asked = pools.values().stream()
+                .filter(pool -> request.getPool().isEmpty() || request.getPool().equals(pool.getName()))
+                .toList();
+        for (Pool.Builder pool : asked) {
+            for (Instance.Builder instance : instancesOf(pool.getName()).values()) {
+                plan.countCordon(instance.getLabelsMap(), instance.getCordon().getComment());
+                if (instance.getInstanceId().equals(pool.getPrimary().getInstanceId())) {
+                    plan.countPrimary(instance.getLabelsMap());
+                }
+            }
+        }
+        for (Pool.Builder pool : asked) {
+            plan.add(
+                    pool.build(),
+                    instancesOf(pool.getName()).values().stream()
+                            .map(Instance.Builder::build)
+                            .toList());
+        }
+        return plan.response();
+    }
+
+    /** Starts a run of a scheduled job in a pool. */
+    Job.Builder startJob(String pool, String job) {
+        return pool(pool).addJobsBuilder().setName(job).setResult(JobResult.JOB_RESULT_RUNNING);
     }
 
     /** A handover ends after it was seen once. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.PoolState;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,6 +64,45 @@ class RebalanceTest {
         golden.check(1, rebalance(""));
 
         assertThat(pools.operations).containsExactly("failback-equal: switch to b1");
+    }
+
+    @Test
+    void aPoolWithoutARunningJobMovesFirst() {
+        pools.add("backup", "a1", "b1");
+        pools.startJob("backup", "nightly");
+        pools.add("report", "a1", "b1");
+
+        assertThat(rebalance("--interrupt-jobs").status()).isZero();
+
+        assertThat(pools.operations).containsExactly("report: switch to b1");
+    }
+
+    @Test
+    void aRunningJobIsOnlyInterruptedOnRequest() {
+        for (String pool : List.of("backup", "report")) {
+            pools.add(pool, "a1", "b1");
+            pools.startJob(pool, "nightly");
+        }
+
+        golden.check(1, rebalance(""));
+        assertThat(pools.operations).isEmpty();
+        golden.check(0, rebalance("--interrupt-jobs"));
+
+        assertThat(pools.primaries()).containsExactlyInAnyOrder("a1", "b1");
+    }
+
+    @Test
+    void aJobThatStartsAfterThePlanIsNotInterrupted() {
+        for (String pool : List.of("backup", "mail", "orders", "report")) {
+            pools.add(pool, "a1", "b1");
+        }
+        pools.before = first -> List.of("backup", "mail", "orders", "report").stream()
+                .filter(pool -> !first.startsWith(pool))
+                .forEach(pool -> pools.startJob(pool, "nightly"));
+
+        assertThat(rebalance("").status()).isEqualTo(1);
+
+        assertThat(pools.operations).hasSize(1);
     }
 
     @Test

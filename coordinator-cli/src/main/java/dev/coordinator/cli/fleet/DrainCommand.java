@@ -1,21 +1,24 @@
 package dev.coordinator.cli.fleet;
 
+import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
-import dev.coordinator.common.text.DurationText;
+import dev.coordinator.cli.text.Formats;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.DrainStep;
+import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
-import dev.coordinator.v1.Suspension;
+import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.UncordonRequest;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,8 +27,9 @@ import picocli.CommandLine.Option;
         description = {
             "Take a host out of all pools, or put it back. For a node, see 'coordctl cluster drain'.",
             "In each pool, a primary with the label hands over, and then the instances with the label are cordoned.",
+            "A primary with a running scheduled job hands over when the job has ended.",
             "A pool is left as it is if it has no other candidate, if it is paused and its primary would move, or if",
-            "its primary doesn't stop. The exit status is then 1. It is safe to run the command again.",
+            "its primary or its job doesn't stop. The exit status is then 1. It is safe to run the command again.",
         },
         footer = {
             "",
@@ -37,6 +41,8 @@ public final class DrainCommand extends FleetCommand {
 
     /** A switchover and the cordons, and both again for a pool that changes in the meantime. */
     private static final int MAX_ACTIONS = 5;
+
+    private static final Duration JOB_POLL = Duration.ofMillis(500);
 
     private static final String NO_CANDIDATE = "no other instance can be primary";
 
@@ -56,6 +62,23 @@ public final class DrainCommand extends FleetCommand {
             paramLabel = "KEY=VALUE",
             description = "Label of the instances, such as host=web-3 or zone=b.")
     private String given = "";
+
+    @Option(
+            names = "--wait-for-jobs",
+            order = 15,
+            paramLabel = "DURATION",
+            defaultValue = "10m",
+            description = "Wait at most this long for running jobs, in all pools together. Default: ${DEFAULT-VALUE}.")
+    private Duration jobPatience = Duration.ZERO;
+
+    /** Begins with the first wait for a job. */
+    private final Supplier<Long> jobWaitBeganNanos =
+            Suppliers.memoize(() -> context.time().nanoTime());
+
+    /** From the latest plan for all pools. The plan for one pool doesn't see the cordons of the others. */
+    private volatile String drainedLabels = "";
+
+    private boolean hasWarnedOfStandbys;
 
     @Override
     void validate() {
@@ -97,90 +120,93 @@ public final class DrainCommand extends FleetCommand {
                 : Optional.of(noInstanceWith(pools, Optional.of(value)));
     }
 
+    private PreviewDrainRequest.Builder request() {
+        return PreviewDrainRequest.newBuilder()
+                .setLabel(given)
+                .setUndo(undo)
+                .setPrefix(prefix())
+                .setInterruptJobs(interruptsJobs());
+    }
+
+    /** Asks a node for the plan. Pools that wait for a job come last, so that they don't hold up the others. */
     @Override
-    List<PoolStep> plan(List<PoolMembers> pools, Set<String> failed) {
-        List<String> hosts = EvenAssignment.of(pools.stream().map(this::choice).toList());
-        return IntStream.range(0, pools.size())
-                .filter(index -> !failed.contains(pools.get(index).name()))
-                .mapToObj(index -> undo ? undoStep(pools.get(index)) : step(pools.get(index), hosts.get(index)))
-                .flatMap(Optional::stream)
+    List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
+        NodePlan plan = workers.call(client -> NodePlan.read(client, request().build(), pools));
+        drainedLabels = plan.drainedLabels();
+        warnOfLastStandbys(plan, pools);
+        return pools.stream()
+                .filter(pool -> !failed.contains(pool.name()))
+                .sorted(Comparator.comparing(pool -> plan.step(pool.name())
+                        .flatMap(step -> awaitedJob(pool, step))
+                        .isPresent()))
+                .flatMap(pool -> plan
+                        .step(pool.name())
+                        .map(step -> describe(pool, step))
+                        .or(() -> plan.note(pool.name())
+                                .map(note -> PoolStep.of(pool.name(), StepResult.UNCHANGED, note)))
+                        .stream())
                 .toList();
     }
 
-    /** Primaries that must move are spread over the other hosts, as far as priorities allow. */
-    private HostChoice choice(PoolMembers pool) {
-        String current =
-                pool.primary().map(primary -> PoolMembers.host(primary, key)).orElse("");
-        SortedSet<String> others = PoolMembers.hosts(successors(pool), key);
-        return current.equals(value) && !others.isEmpty()
-                ? new HostChoice(others.first(), others)
-                : new HostChoice(current, Set.of());
-    }
-
-    /** The best candidates elsewhere. One without the label is the last choice, because it may be on this host. */
-    private List<Instance> successors(PoolMembers pool) {
-        List<Instance> others =
-                candidates(pool).stream().filter(each -> !isOnHost(each)).toList();
-        List<Instance> labelled = others.stream()
-                .filter(each -> !PoolMembers.host(each, key).isEmpty())
+    private void warnOfLastStandbys(NodePlan plan, List<PoolMembers> pools) {
+        List<String> exposed = pools.stream()
+                .map(PoolMembers::name)
+                .filter(pool ->
+                        plan.step(pool).filter(DrainStep::getLosesLastStandby).isPresent())
                 .toList();
-        return PoolMembers.preferred(labelled.isEmpty() ? others : labelled);
-    }
-
-    /** What remains to be done in a pool; {@code host} is preferred for its primary. */
-    private Optional<PoolStep> step(PoolMembers pool, String host) {
-        List<Instance> open = pool.instances().stream()
-                .filter(each -> isOnHost(each) && !each.hasCordon())
-                .toList();
-        Optional<Instance> primary = pool.primary().filter(this::isOnHost);
-        if (open.isEmpty() && primary.isEmpty()) {
-            return otherCordon(pool);
+        if (!exposed.isEmpty() && !hasWarnedOfStandbys) {
+            hasWarnedOfStandbys = true;
+            context.printError("This drain leaves " + Formats.count(exposed.size(), "pool") + " without a standby"
+                    + (exposed.size() == 1 ? ": " : ", such as ") + exposed.get(0) + ". Such a pool can't fail over.");
         }
-        if (pool.pool().getPaused() && (primary.isPresent() || pool.primary().isEmpty())) {
-            return Optional.of(PoolStep.of(pool.name(), StepResult.LEFT, "it is paused"));
+    }
+
+    /** What this step and the later ones of its pool will do. */
+    private PoolStep describe(PoolMembers pool, DrainStep step) {
+        if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP) {
+            return PoolStep.of(pool.name(), StepResult.LEFT, reason(step));
         }
-        Optional<Instance> successor = PoolMembers.best(successors(pool), key, host);
-        // If the instances of the host can't be primary now, it is enough that another one may return.
-        boolean takesCandidate = primary.isPresent() || open.stream().anyMatch(PoolMembers::isEligible);
-        boolean keepsCandidate = takesCandidate
-                ? successor.isPresent()
-                : pool.instances().stream().anyMatch(each -> !isOnHost(each) && !each.hasCordon());
-        if (!keepsCandidate) {
-            return Optional.of(PoolStep.of(pool.name(), StepResult.LEFT, NO_CANDIDATE));
+        String note = awaitedJob(pool, step)
+                .map(job -> "it waits for the end of the job " + job)
+                .orElse(step.getWarning());
+        List<String> instances = undo
+                ? step.getInstanceIdsList()
+                : pool.instances().stream()
+                        .filter(each -> isOnHost(each) && !each.hasCordon())
+                        .map(Instance::getInstanceId)
+                        .toList();
+        PoolStep planned = PoolStep.of(pool.name(), StepResult.PLANNED, note).withInstances(instances);
+        String to = step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER
+                ? step.getInstanceIds(0)
+                : step.getSuccessor();
+        return pool.instance(to)
+                .or(() -> pool.successor().filter(each -> !undo && !isOnHost(each)))
+                .flatMap(successor -> pool.primary()
+                        .filter(this::isOnHost)
+                        .map(old -> planned.withMove(old.getInstanceId(), successor, key)))
+                .orElse(planned);
+    }
+
+    private static String reason(DrainStep skipped) {
+        return skipped.getText() + (skipped.getRemedy().isEmpty() ? "" : ". " + skipped.getRemedy());
+    }
+
+    /** A node of release 1.0 plans a switchover even during a job, so this looks at the pool too. */
+    private Optional<String> awaitedJob(PoolMembers pool, DrainStep step) {
+        if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER && !interruptsJobs()) {
+            return pool.runningJob();
         }
-        PoolStep step = PoolStep.of(pool.name(), StepResult.PLANNED, "").withInstances(ids(open));
-        return Optional.of(primary.map(old -> step.withMove(old.getInstanceId(), successor.orElseThrow(), key))
-                .orElse(step));
+        return Optional.of(step.getJob()).filter(job -> !job.isEmpty());
     }
 
-    private Optional<PoolStep> undoStep(PoolMembers pool) {
-        List<String> drained =
-                ids(pool.instances().stream().filter(this::isDrained).toList());
-        return drained.isEmpty()
-                ? otherCordon(pool)
-                : Optional.of(PoolStep.of(pool.name(), StepResult.PLANNED, "").withInstances(drained));
-    }
-
-    /** Reports a cordon with another reason. It is never replaced, so one that expires leaves the drain incomplete. */
-    private Optional<PoolStep> otherCordon(PoolMembers pool) {
-        return pool.instances().stream()
-                .filter(each -> isOnHost(each) && each.hasCordon() && !isDrained(each))
-                .max(Comparator.comparing(each -> each.getCordon().hasRemainingMs()))
-                .map(each -> {
-                    Suspension cordon = each.getCordon();
-                    String note = each.getInstanceId() + " keeps its cordon by " + cordon.getActor()
-                            + (cordon.getComment().isEmpty() ? "" : " (" + cordon.getComment() + ")");
-                    return cordon.hasRemainingMs() && !undo
-                            ? PoolStep.of(
-                                    pool.name(),
-                                    StepResult.LEFT,
-                                    note + ", which ends in " + DurationText.rough(cordon.getRemainingMs()))
-                            : PoolStep.of(pool.name(), StepResult.UNCHANGED, note);
-                });
-    }
-
-    private static List<String> ids(List<Instance> instances) {
-        return instances.stream().map(Instance::getInstanceId).toList();
+    private Optional<DrainStep> nextStep(PatientClient client, PoolStep planned) {
+        PreviewDrainRequest request = request()
+                .setPool(planned.pool())
+                .setDrainedLabels(drainedLabels)
+                .setPlannedSuccessor(planned.to())
+                .build();
+        return client.read(OverviewServiceGrpc.getPreviewDrainMethod(), request).getStepsList().stream()
+                .findFirst();
     }
 
     @Override
@@ -188,54 +214,77 @@ public final class DrainCommand extends FleetCommand {
         if (!undo) {
             return drain(client, planned);
         }
-        Optional<PoolStep> step = client.find(planned.pool())
-                .flatMap(client::members)
-                .flatMap(this::undoStep)
-                .filter(current -> current.result() == StepResult.PLANNED);
-        step.ifPresent(current -> uncordon(client, current));
-        return step.map(current -> current.with(StepResult.DONE, ""));
+        return nextStep(client, planned).map(step -> {
+            uncordon(client, step);
+            return PoolStep.of(step.getPool(), StepResult.DONE, "").withInstances(step.getInstanceIdsList());
+        });
     }
 
-    /**
-     * Decides each action by the current state of the pool. The switchover comes first: unlike a cordon, it renews the
-     * lease while the primary stops, and is cancelled if it doesn't stop.
-     */
+    /** Asks for the next step after each action, until the pool needs none. */
     private Optional<PoolStep> drain(PatientClient client, PoolStep planned) {
         Handovers handovers = new Handovers(client, planned.pool());
         PoolStep done = PoolStep.of(planned.pool(), StepResult.DONE, "");
         Optional<PoolMembers> current = handovers.awaitEnd();
-        for (int action = 0; action < MAX_ACTIONS && current.isPresent(); action++) {
+        int actions = 0;
+        while (actions < MAX_ACTIONS && current.isPresent()) {
             PoolMembers pool = current.get();
             if (!planned.from().isEmpty()
                     && pool.primary().filter(each -> !isOnHost(each)).isPresent()) {
                 done = done.withMove(planned.from(), pool.primary().get(), key);
             }
-            PoolStep next = step(pool, planned.host()).orElse(done);
-            if (next.result() != StepResult.PLANNED) {
-                return Optional.of(
-                        done.with(next.result() == StepResult.LEFT ? StepResult.LEFT : StepResult.DONE, next.note()));
+            Optional<DrainStep> next = nextStep(client, planned);
+            if (next.isEmpty()) {
+                return Optional.of(done);
             }
-            if (next.to().isEmpty()) {
-                cordon(client, pool, next);
-                done = done.withInstances(next.instances());
+            DrainStep step = next.get();
+            Optional<String> job = awaitedJob(pool, step);
+            if (job.isPresent()) {
+                waitFor(client, job.get());
                 current = handovers.awaitEnd();
-            } else {
-                current = handovers.switchOver(pool, next.to(), requestedBy(), comment());
+                continue;
+            }
+            actions++;
+            if (done.note().isEmpty()) {
+                done = done.with(StepResult.DONE, step.getWarning());
+            }
+            switch (step.getKind()) {
+                case DRAIN_STEP_KIND_SKIP -> {
+                    return Optional.of(done.with(StepResult.LEFT, reason(step)));
+                }
+                case DRAIN_STEP_KIND_SWITCH_OVER ->
+                    current = handovers.switchOver(pool, step.getInstanceIds(0), requestedBy(), comment());
+                case DRAIN_STEP_KIND_CORDON -> {
+                    cordon(client, pool, step);
+                    done = done.withInstances(step.getInstanceIdsList());
+                    current = handovers.awaitEnd();
+                }
+                case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
+                case DRAIN_STEP_KIND_UNCORDON, DRAIN_STEP_KIND_UNSPECIFIED, UNRECOGNIZED ->
+                    throw new PoolLeftException("this coordctl can't " + step.getText());
             }
         }
         return Optional.empty();
+    }
+
+    /** Pauses before the next look at a job, unless the time for jobs is over. */
+    private void waitFor(PatientClient client, String job) {
+        if (context.time().since(jobWaitBeganNanos.get()).compareTo(jobPatience) >= 0) {
+            throw new PoolLeftException("its job " + job + " is still running. Drain again later, or use "
+                    + "--wait-for-jobs or --interrupt-jobs");
+        }
+        client.sleep(JOB_POLL);
     }
 
     /**
      * Cordons, and takes that back if the other candidates have gone since the pool was read. Of two drains at the
      * same time, at least one sees the cordons of the other here.
      */
-    private void cordon(PatientClient client, PoolMembers before, PoolStep step) {
-        for (String instance : step.instances()) {
+    private void cordon(PatientClient client, PoolMembers before, DrainStep step) {
+        for (String instance : step.getInstanceIdsList()) {
             client.write(
                     PoolOperationsServiceGrpc.getCordonMethod(),
                     CordonRequest.newBuilder()
-                            .setPool(step.pool())
+                            .setPool(step.getPool())
                             .setInstanceId(instance)
                             .setRequestedBy(requestedBy())
                             .setComment(comment())
@@ -250,12 +299,12 @@ public final class DrainCommand extends FleetCommand {
         }
     }
 
-    private void uncordon(PatientClient client, PoolStep step) {
-        for (String instance : step.instances()) {
+    private void uncordon(PatientClient client, DrainStep step) {
+        for (String instance : step.getInstanceIdsList()) {
             client.write(
                     PoolOperationsServiceGrpc.getUncordonMethod(),
                     UncordonRequest.newBuilder()
-                            .setPool(step.pool())
+                            .setPool(step.getPool())
                             .setInstanceId(instance)
                             .setRequestedBy(requestedBy())
                             .setComment(comment())

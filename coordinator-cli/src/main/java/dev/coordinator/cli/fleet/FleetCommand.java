@@ -59,6 +59,12 @@ abstract class FleetCommand extends CliCommand {
     @Option(names = "--yes", order = 13, description = "Do not ask for confirmation on a terminal.")
     private boolean yes;
 
+    @Option(
+            names = "--interrupt-jobs",
+            order = 14,
+            description = "Move a primary even while one of its scheduled jobs is running. The job is stopped.")
+    private boolean interruptsJobs;
+
     @Mixin
     private final RequesterOptions requester = new RequesterOptions();
 
@@ -84,7 +90,7 @@ abstract class FleetCommand extends CliCommand {
     abstract Optional<String> missing(List<PoolMembers> pools);
 
     /** @param failed pools that are not tried again */
-    abstract List<PoolStep> plan(List<PoolMembers> pools, Set<String> failed);
+    abstract List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed);
 
     /** Returns the outcome; empty if the pool has changed, so that the step no longer applies. */
     abstract Optional<PoolStep> execute(PatientClient client, PoolStep step);
@@ -95,6 +101,14 @@ abstract class FleetCommand extends CliCommand {
     /** Instances that may receive a lease. One that has joined on a drained host has no cordon, but is none of them. */
     final List<Instance> candidates(PoolMembers pool) {
         return pool.candidates(drained);
+    }
+
+    final String prefix() {
+        return prefix;
+    }
+
+    final boolean interruptsJobs() {
+        return interruptsJobs;
     }
 
     final String requestedBy() {
@@ -121,7 +135,7 @@ abstract class FleetCommand extends CliCommand {
             return ExitStatus.NOT_FOUND.code();
         }
         warnOfMissingLabels(pools);
-        List<PoolStep> plan = plan(pools, Set.of());
+        List<PoolStep> plan = plan(workers, pools, Set.of());
         FleetReport report = new FleetReport(context, label(), instancesHeading(), pools);
         if (dryRun) {
             warnOfIncompleteDrains(pools);
@@ -157,6 +171,7 @@ abstract class FleetCommand extends CliCommand {
                 executeAll(workers, only(StepResult.PLANNED, plan));
                 pools = survey(workers);
                 plan = plan(
+                        workers,
                         pools,
                         only(StepResult.LEFT, executed.values()).stream()
                                 .map(PoolStep::pool)
@@ -217,8 +232,9 @@ abstract class FleetCommand extends CliCommand {
         for (String label : drained) {
             boolean isOwn = mark().equals("drain " + label) || mark().equals("undo drain " + label);
             long open = instances(pools)
-                    .filter(each ->
-                            !each.hasCordon() && PoolMembers.labels(each).anyMatch(label::equals))
+                    .filter(each -> !each.hasCordon()
+                            && !each.getLeft()
+                            && PoolMembers.labels(each).anyMatch(label::equals))
                     .count();
             if (open > 0 && !isOwn) {
                 context.printError(label + " is drained, except for " + Formats.count(open, "instance")

@@ -1,6 +1,8 @@
 package dev.coordinator.cli.fleet;
 
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolState;
 import java.util.Comparator;
@@ -27,6 +29,14 @@ record PoolMembers(Pool pool, List<Instance> instances) {
 
     Optional<Instance> primary() {
         return instance(pool.getPrimary().getInstanceId());
+    }
+
+    /** Name of a scheduled job that a handover would interrupt. */
+    Optional<String> runningJob() {
+        return pool.getJobsList().stream()
+                .filter(job -> job.getResult() == JobResult.JOB_RESULT_RUNNING)
+                .map(Job::getName)
+                .findFirst();
     }
 
     /** The instance that a running handover makes primary, if it is known. */

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,13 @@ final class PoolWorkers {
                     PoolServiceGrpc.getListPoolsMethod(),
                     ListPoolsRequest.newBuilder().setPageSize(1).build());
             endpoints = cluster.endpointsByLastResponse();
+        }
+    }
+
+    /** Runs requests that concern no single pool, on the calling thread. */
+    <R> R call(Function<PatientClient, R> requests) {
+        try (ClusterClient cluster = connect()) {
+            return requests.apply(new PatientClient(cluster, stop));
         }
     }
 

@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
         description = {
             "Even out the primaries over the hosts, with the fewest switchovers.",
             "A primary moves to any instance that is electable, on time and not cordoned, even one of lower priority.",
-            "It stays if its pool is paused, or if failback would undo the move. If that keeps the hosts uneven, or",
-            "a handover fails, the exit status is 1. It is safe to run the command again.",
+            "It stays while one of its scheduled jobs is running, if its pool is paused, or if failback would undo the",
+            "move. If that keeps the hosts uneven, or a handover fails, the exit status is 1. It is safe to run the",
+            "command again.",
         },
         footer = {
             "",
@@ -73,9 +74,17 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     @Override
-    List<PoolStep> plan(List<PoolMembers> pools, Set<String> failed) {
+    List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
+        // Even if jobs may be interrupted, none is if the other pools are enough.
+        List<PoolStep> sparingJobs = plan(pools, failed, false);
+        return interruptsJobs() && !only(StepResult.LEFT, sparingJobs).isEmpty()
+                ? plan(pools, failed, true)
+                : sparingJobs;
+    }
+
+    private List<PoolStep> plan(List<PoolMembers> pools, Set<String> failed, boolean movesJobs) {
         List<Placement> placements = pools.stream()
-                .flatMap(pool -> placement(pool, failed.contains(pool.name())).stream())
+                .flatMap(pool -> placement(pool, failed.contains(pool.name()), movesJobs).stream())
                 .toList();
         List<String> hosts =
                 EvenAssignment.of(placements.stream().map(Placement::choice).toList());
@@ -88,12 +97,13 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     /** Empty for a pool whose primary is missing, or lacks the label. */
-    private Optional<Placement> placement(PoolMembers pool, boolean hasFailed) {
+    private Optional<Placement> placement(PoolMembers pool, boolean hasFailed, boolean movesJobs) {
         return pool.successor()
                 .or(pool::primary)
                 .filter(primary -> !PoolMembers.host(primary, label).isEmpty())
                 .map(primary -> {
-                    Optional<String> obstacle = hasFailed ? Optional.of("its move has failed") : obstacle(pool);
+                    Optional<String> obstacle =
+                            hasFailed ? Optional.of("its move has failed") : obstacle(pool, movesJobs);
                     Set<String> allowed = obstacle.isPresent() ? Set.of() : PoolMembers.hosts(targets(pool), label);
                     return new Placement(
                             pool,
@@ -102,14 +112,19 @@ public final class RebalanceCommand extends FleetCommand {
                 });
     }
 
-    private static Optional<String> obstacle(PoolMembers pool) {
+    private static Optional<String> obstacle(PoolMembers pool, boolean movesJobs) {
         if (PoolMembers.isMoving(pool.pool())) {
             return Optional.of("a handover is running");
         }
         if (pool.pool().getPaused()) {
             return Optional.of("it is paused");
         }
-        return pool.pool().hasScheduledSwitchover() ? Optional.of("a switchover is scheduled") : Optional.empty();
+        if (pool.pool().hasScheduledSwitchover()) {
+            return Optional.of("a switchover is scheduled");
+        }
+        return pool.runningJob()
+                .filter(job -> !movesJobs)
+                .map(job -> "its job " + job + " is running. Try again later, or use --interrupt-jobs");
     }
 
     /** Candidates that would stay primary. With failback, a primary of lower priority is left to that. */
@@ -133,7 +148,11 @@ public final class RebalanceCommand extends FleetCommand {
             return Optional.of(planned.withMove("", pool.successor().get(), label));
         }
         if (!host.equals(placement.choice().current())) {
-            return PoolMembers.best(targets(pool), label, host).map(to -> planned.withMove(from, to, label));
+            String note = pool.runningJob()
+                    .map(job -> "the handover interrupts the job " + job)
+                    .orElse("");
+            return PoolMembers.best(targets(pool), label, host)
+                    .map(to -> planned.with(StepResult.PLANNED, note).withMove(from, to, label));
         }
         boolean shouldMove = PoolMembers.hosts(candidates(pool), label).stream()
                 .anyMatch(other -> loads.count(host) - loads.count(other) > 1);
@@ -151,14 +170,14 @@ public final class RebalanceCommand extends FleetCommand {
         }
         return current.flatMap(PoolMembers::primary)
                 .filter(primary -> primary.getInstanceId().equals(step.to()))
-                .map(primary -> step.with(StepResult.DONE, ""));
+                .map(primary -> step.with(StepResult.DONE, step.note()));
     }
 
     private boolean stillApplies(PoolStep step, PoolMembers pool) {
         return pool.primary()
                         .filter(primary -> primary.getInstanceId().equals(step.from()))
                         .isPresent()
-                && obstacle(pool).isEmpty()
+                && obstacle(pool, interruptsJobs()).isEmpty()
                 && pool.instance(step.to()).filter(targets(pool)::contains).isPresent();
     }
 }

@@ -3,7 +3,13 @@
  * operations, a few pools at a time. After an interruption it can be repeated, also with `coordctl drain`.
  */
 
-/** @import {Context, DrainPreview, DrainStep, Instance} from './types.js' */
+/** @import {Context, Instance} from './types.js' */
+
+/**
+ * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string, successor: string,
+ *   job: string, warning: string, remedy: string, losesLastStandby: boolean}} DrainStep
+ * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
+ */
 
 import { announce } from './announce.js';
 import { ApiError, encodeName, get, post } from './api.js';
@@ -17,11 +23,12 @@ import { toPool } from './route.js';
 const AT_ONCE = 3;
 const POLL_MS = 400;
 const RETRY_MS = 1_000;
-const LISTED = 6;
 const MAX_INSTANCES = 1_000;
 /** The cordons, and again for instances that join in the meantime. */
 const MAX_ROUNDS = 3;
 const PATIENCE_MS = 30_000;
+/** For running jobs, in all pools together. The same as the default of `coordctl drain`. */
+const JOB_PATIENCE_MS = 600_000;
 
 /** @param {DrainStep} step */
 const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
@@ -53,13 +60,22 @@ async function patiently(request, isStopped = () => false) {
 /** @type {(request: object) => Promise<DrainPreview>} */
 const preview = (request) => patiently(() => get('hosts:previewDrain', request, { patience: PATIENCE_MS }));
 
+/** @param {DrainStep} step */
+const stepText = (step) =>
+  [
+    step.text,
+    step.warning && `; ${step.warning}`,
+    step.losesLastStandby ? '; no standby remains' : '',
+    step.remedy && `. ${step.remedy}`,
+  ].join('');
+
 /** @param {{pool: string, text: string}[]} steps */
 const stepList = (steps) =>
   h(
     'ul',
-    { class: 'steps' },
-    steps.slice(0, LISTED).map((step) => h('li', {}, h('a', { href: toPool(step.pool) }, step.pool), `: ${step.text}`)),
-    steps.length > LISTED && h('li', {}, `and ${number(steps.length - LISTED)} more`),
+    // It scrolls, which the keyboard can do only if it has the focus.
+    { class: 'steps', tabindex: 0 },
+    steps.map((step) => h('li', {}, h('a', { href: toPool(step.pool) }, step.pool), `: ${step.text}`)),
   );
 
 /**
@@ -68,7 +84,10 @@ const stepList = (steps) =>
  * @property {boolean} undo
  * @property {{comment: string, requestedBy: string}} body of its requests
  * @property {string} drainedLabels
- * @property {string[]} waiting pools
+ * @property {boolean} interruptsJobs
+ * @property {number} began
+ * @property {DrainStep[]} waiting the first step of each pool that has not been started
+ * @property {Set<string>} waitingForJobs pools
  * @property {number} total
  * @property {number} done
  * @property {{pool: string, text: string}[]} left pools that were not finished, with the reason
@@ -102,39 +121,66 @@ export class HostDrain {
     const form = new RequestForm();
     /** @type {DrainPreview | null} */
     let plan = null;
+    const interrupt = h('input', { type: 'checkbox', name: 'interrupt-jobs' });
+    const jobChoice = h('div', {});
     const dialog = open({
       title: undo ? `End the drain of ${label}` : `Drain ${label}`,
       confirm: undo ? 'End drain' : 'Drain',
-      content: [form.effect, form.fields()],
+      content: [form.effect, jobChoice, form.fields()],
       confirmed: async () => {
         if (plan !== null) {
           const comment = undo ? form.comment : [plan.comment, form.comment].filter(Boolean).join(': ');
-          this.#start(label, undo, plan, { comment, requestedBy: form.requestedBy() });
+          this.#start({ label, undo, interruptsJobs: interrupt.checked }, plan, { comment, requestedBy: form.requestedBy() });
         }
         return true;
       },
     });
-    const showCommand = () => fill(form.equivalent, command(commandLine('drain', [], { label, undo, comment: form.comment })));
+    const showCommand = () => {
+      const options = { label, undo, 'interrupt-jobs': interrupt.checked, comment: form.comment };
+      fill(form.equivalent, command(commandLine('drain', [], options)));
+    };
+    const showPlan = async () => {
+      showCommand();
+      dialog.enable(false);
+      interrupt.disabled = true;
+      try {
+        plan = await preview({ label, undo, interrupt_jobs: interrupt.checked });
+        form.reason.maxLength = Math.max(1, MAX_COMMENT - plan.comment.length - 2);
+        fill(form.effect, describe(plan, undo));
+        if (plan.steps.some((step) => step.job)) {
+          fill(jobChoice, h('label', {}, interrupt, ' Interrupt running jobs instead of waiting for them'));
+        }
+        dialog.enable(plan.steps.some((step) => kindOf(step) !== 'SKIP'));
+      } catch (failure) {
+        fill(form.effect, h('p', {}, `There is no preview: ${messageOf(failure)}`));
+      }
+      interrupt.disabled = false;
+    };
     form.reason.oninput = showCommand;
+    interrupt.onchange = showPlan;
     form.reason.focus();
-    showCommand();
-    dialog.enable(false);
-    try {
-      plan = await preview({ label, undo });
-      form.reason.maxLength = Math.max(1, MAX_COMMENT - plan.comment.length - 2);
-      fill(form.effect, describe(plan, undo));
-      dialog.enable(plan.steps.some((step) => kindOf(step) !== 'SKIP'));
-    } catch (failure) {
-      fill(form.effect, h('p', {}, `There is no preview: ${messageOf(failure)}`));
-    }
+    await showPlan();
   }
 
-  /** @type {(label: string, undo: boolean, plan: DrainPreview, body: Run['body']) => Promise<void>} */
-  #start = async (label, undo, plan, body) => {
-    const waiting = plan.steps.map((step) => step.pool);
-    const { truncated, drainedLabels } = plan;
+  /** @type {(what: Pick<Run, 'label' | 'undo' | 'interruptsJobs'>, plan: DrainPreview, body: Run['body']) => Promise<void>} */
+  #start = async (what, plan, body) => {
+    // Pools that wait for a job come last, so that they don't hold up the others.
+    const waiting = [...plan.steps.filter((step) => !step.job), ...plan.steps.filter((step) => step.job)];
     /** @type {Run} */
-    const run = { label, undo, body, drainedLabels, waiting, total: waiting.length, done: 0, left: [], truncated, isStopped: false, hasEnded: false };
+    const run = {
+      ...what,
+      body,
+      drainedLabels: plan.drainedLabels,
+      began: performance.now(),
+      waiting,
+      waitingForJobs: new Set(),
+      total: waiting.length,
+      done: 0,
+      left: [],
+      truncated: plan.truncated,
+      isStopped: false,
+      hasEnded: false,
+    };
     this.#run = run;
     this.#context.redraw();
     await Promise.all(Array.from({ length: AT_ONCE }, () => this.#work(run)));
@@ -145,15 +191,17 @@ export class HostDrain {
 
   /** @param {Run} run */
   async #work(run) {
-    for (let pool = run.waiting.shift(); pool !== undefined && !run.isStopped; pool = run.waiting.shift()) {
+    for (let first = run.waiting.shift(); first !== undefined && !run.isStopped; first = run.waiting.shift()) {
+      const { pool } = first;
       let text;
       try {
-        text = await finish(run, pool);
+        text = await finish(run, first, () => this.#context.redraw());
       } catch (failure) {
         text = operationFailed(failure, this.#context);
         // The other pools would fail in the same way.
         run.isStopped ||= isTemporary(failure) || (failure instanceof ApiError && failure.status === 401);
       }
+      run.waitingForJobs.delete(pool);
       if (text) {
         run.left.push({ pool, text });
       } else {
@@ -195,24 +243,44 @@ export class HostDrain {
  * Performs the steps of one pool. Returns why it is not finished; empty if it is.
  *
  * @param {Run} run
- * @param {string} pool
+ * @param {DrainStep} first its step in the plan for all pools
+ * @param {() => void} redraw
  */
-async function finish(run, pool) {
+async function finish(run, first, redraw) {
+  const { pool } = first;
   const path = `pools/${encodeName(pool)}`;
-  const began = performance.now();
+  const request = {
+    label: run.label,
+    undo: run.undo,
+    pool,
+    drained_labels: run.drainedLabels,
+    interrupt_jobs: run.interruptsJobs,
+    planned_successor: first.successor,
+  };
+  let began = performance.now();
   let hasSwitched = false;
   let refusal = '';
   let rounds = 0;
   while (!run.isStopped) {
-    const [step] = (await preview({ label: run.label, undo: run.undo, pool, drained_labels: run.drainedLabels })).steps;
+    const [step] = (await preview(request)).steps;
     const kind = step ? kindOf(step) : '';
     if (kind === '' || kind === 'SKIP') {
-      return step?.text ?? '';
+      return step ? stepText(step) : '';
     }
     if (run.isStopped) {
       break;
     }
-    if (kind === 'SWITCH_OVER' && !hasSwitched) {
+    if (step.job) {
+      if (performance.now() - run.began > JOB_PATIENCE_MS) {
+        return `its job ${step.job} is still running. Drain again later, or interrupt running jobs`;
+      }
+      if (!run.waitingForJobs.has(pool)) {
+        run.waitingForJobs.add(pool);
+        redraw();
+      }
+      await delay(RETRY_MS);
+      began = performance.now();
+    } else if (kind === 'SWITCH_OVER' && !hasSwitched) {
       hasSwitched = true;
       const switchOver = () => post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
       refusal = await patiently(switchOver, () => run.isStopped).then(() => '', refusalByState);
@@ -225,7 +293,7 @@ async function finish(run, pool) {
     } else if (kind === 'UNCORDON') {
       await operate(run, path, step, 'uncordon');
     } else if (!(await cordon(run, path, step))) {
-      return 'no instance elsewhere can be primary';
+      return 'no other instance can be primary';
     }
   }
   return 'stopped before it was finished';
@@ -280,27 +348,32 @@ async function operate(run, path, step, verb) {
 function sentence(run) {
   const count = `${number(run.done)} of ${counted(run.total, 'pool')}`;
   if (!run.hasEnded) {
-    return `${run.undo ? 'Ending the drain of' : 'Draining'} ${run.label}: ${count}. Keep this tab open.`;
+    const jobs = run.waitingForJobs.size > 0 ? ` Waiting for the jobs of ${[...run.waitingForJobs].join(', ')}.` : '';
+    return `${run.undo ? 'Ending the drain of' : 'Draining'} ${run.label}: ${count}.${jobs} Keep this tab open.`;
   }
   if (run.done === run.total && !run.truncated) {
     return `${run.label} is ${run.undo ? 'in service again' : 'drained'}: ${count}.`;
   }
-  return `${run.label} is only partly ${run.undo ? 'in service' : 'drained'}: ${count}. Repeat this for the rest.`;
+  const hasUntried = run.truncated || run.done + run.left.length < run.total;
+  return `${run.label} is only partly ${run.undo ? 'in service' : 'drained'}: ${count}.${hasUntried ? ' Repeat this for the rest.' : ''}`;
 }
 
 /** @type {(plan: DrainPreview, undo: boolean) => (HTMLElement | false)[]} */
 function describe(plan, undo) {
   const skipped = plan.steps.filter((step) => kindOf(step) === 'SKIP');
   const changed = plan.steps.filter((step) => kindOf(step) !== 'SKIP');
-  const moves = changed.filter((step) => kindOf(step) === 'SWITCH_OVER').length;
+  const moves = changed.filter((step) => step.successor).length;
+  const alone = changed.filter((step) => step.losesLastStandby).length;
+  const listed = (/** @type {DrainStep[]} */ steps) => stepList(steps.map((step) => ({ pool: step.pool, text: stepText(step) })));
   const what = undo
     ? `The cordons of this drain would be lifted in ${counted(changed.length, 'pool')}. No primary moves back without failback.`
     : `Its instances would be cordoned in ${counted(changed.length, 'pool')}, after ${counted(moves, 'switchover')}.`;
   return [
     h('p', {}, what),
-    changed.length > 0 && stepList(changed),
+    alone > 0 && h('p', {}, icon('doubtful'), ` ${counted(alone, 'pool')} would be left without a standby, and could not fail over.`),
+    changed.length > 0 && listed(changed),
     skipped.length > 0 && h('p', {}, `${counted(skipped.length, 'pool')} would stay unchanged:`),
-    skipped.length > 0 && stepList(skipped),
+    skipped.length > 0 && listed(skipped),
     plan.truncated && h('p', {}, 'There are more pools. Repeat this afterwards, or use coordctl.'),
   ];
 }

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.server.api.drain.DrainPlan;
 import java.util.Optional;
 
 /**
@@ -24,16 +25,11 @@ record LabelFilter(String key, Optional<String> value) {
         return actual != null && value.map(actual::equals).orElse(true);
     }
 
-    /** Comment of the cordons of a drain, the same as that of {@code coordctl drain}. */
-    String drainComment() {
-        return "drain " + key + "=" + value.orElse("");
-    }
-
     /** Whether a drain of this label has cordoned the instance. */
     boolean hasDrained(InstanceView instance) {
         return instance.cordon()
                 .map(cordon -> cordon.requester().comment())
-                .filter(comment -> comment.equals(drainComment()) || comment.startsWith(drainComment() + ": "))
+                .filter(comment -> DrainPlan.isCordonOf(key + "=" + value.orElse(""), comment))
                 .isPresent();
     }
 }

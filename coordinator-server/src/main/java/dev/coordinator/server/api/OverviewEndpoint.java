@@ -9,7 +9,6 @@ import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
-import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.PoolScanner.PoolVisitor;
@@ -48,6 +47,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
     private final StateAccess state;
     private final QueryExecutor queries;
     private final PoolScanner scanner;
+    private final DrainPreviews drains;
     private final ChangePublisher changes;
     private final NodeReporter reporter;
     private final CallExecutors executors;
@@ -66,6 +66,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
         this.state = state;
         this.queries = queries;
         this.scanner = new PoolScanner(state.stateReader(), time);
+        this.drains = new DrainPreviews(queries, scanner, required, time);
         this.changes = changes;
         this.reporter = reporter;
         this.executors = executors;
@@ -79,8 +80,6 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
                     .map(view -> new PoolWithHistory(view, machine.history(name).orElse(List.of())));
         }
     }
-
-    private record PoolWithInstances(PoolView view, List<InstanceView> instances) {}
 
     /** Passes the barrier that the consistency needs, then visits all pools. */
     private void scan(ReadConsistency consistency, PoolVisitor visitor, Responder<?> responder, Runnable done) {
@@ -233,56 +232,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
 
     @Override
     public void previewDrain(PreviewDrainRequest request, StreamObserver<PreviewDrainResponse> observer) {
-        Responder<PreviewDrainResponse> responder = Responder.to(observer, executors);
-        FieldViolations violations = new FieldViolations();
-        violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
-        violations.require(request.getLabel().indexOf('=') > 0, "label", "KEY=VALUE", request.getLabel());
-        if (!request.getPool().isEmpty()) {
-            violations.requirePool(request.getPool());
-        }
-        List<String> drained = request.getDrainedLabels()
-                .lines()
-                .limit(DrainedLabels.MAX_LABELS + 1)
-                .toList();
-        violations.require(
-                drained.size() <= DrainedLabels.MAX_LABELS,
-                "drained_labels",
-                "at most " + DrainedLabels.MAX_LABELS + " lines",
-                request.getDrainedLabels().lines().count());
-        violations.validated(() -> LabelFilter.parse(request.getLabel())).ifValid(responder, label -> {
-            if (request.getPool().isEmpty()) {
-                previewDrainOfAll(label, request.getUndo(), responder);
-            } else {
-                DrainSteps steps = new DrainSteps(label, request.getUndo(), drained);
-                previewDrain(new PoolName(request.getPool()), steps, responder);
-            }
-        });
-    }
-
-    /** Needs two passes, because the step of each pool depends on the cordons in all others. */
-    private void previewDrainOfAll(LabelFilter label, boolean undo, Responder<PreviewDrainResponse> responder) {
-        Caller caller = Caller.current();
-        DrainedLabels drained = new DrainedLabels();
-        scan(ReadConsistency.LINEARIZABLE, drained, responder, () -> {
-            DrainSteps steps = new DrainSteps(label, undo, drained.labels());
-            scanner.scan(
-                    caller,
-                    steps,
-                    () -> responder.buildAndSend(steps::response),
-                    failure -> responder.fail(queries.toError(failure)));
-        });
-    }
-
-    private void previewDrain(PoolName name, DrainSteps steps, Responder<PreviewDrainResponse> responder) {
-        queries.read(
-                ReadConsistency.LINEARIZABLE,
-                machine -> machine.view(name)
-                        .map(view -> new PoolWithInstances(view, PoolScanner.instances(machine, name))),
-                responder,
-                (logIndex, found) -> {
-                    found.ifPresent(pool -> steps.visit(pool.view(), pool.instances()));
-                    return steps.response();
-                });
+        drains.preview(request, Responder.to(observer, executors));
     }
 
     @Override

@@ -1,0 +1,65 @@
+package dev.coordinator.cli.fleet;
+
+import dev.coordinator.v1.DrainStep;
+import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PreviewDrainRequest;
+import dev.coordinator.v1.PreviewDrainResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The plan of a drain as a node has made it, read from all its pages. */
+final class NodePlan {
+
+    private final PatientClient client;
+    private final Map<String, DrainStep> steps = new HashMap<>();
+    private final Map<String, String> notes = new HashMap<>();
+    private String drainedLabels = "";
+
+    private NodePlan(PatientClient client) {
+        this.client = client;
+    }
+
+    /** @param pools all pools that the request concerns */
+    static NodePlan read(PatientClient client, PreviewDrainRequest request, List<PoolMembers> pools) {
+        NodePlan plan = new NodePlan(client);
+        PreviewDrainResponse page = plan.add(request);
+        String token = "";
+        // Tokens are names of pools, in ascending order.
+        while (page.getNextPageToken().compareTo(token) > 0) {
+            token = page.getNextPageToken();
+            page = plan.add(request.toBuilder().setPageToken(token).build());
+        }
+        plan.drainedLabels = page.getDrainedLabels();
+        if (page.getTruncated()) {
+            // A node of release 1.0 has no further pages.
+            pools.forEach(pool -> plan.add(request.toBuilder()
+                    .setPool(pool.name())
+                    .setDrainedLabels(plan.drainedLabels)
+                    .build()));
+        }
+        return plan;
+    }
+
+    private PreviewDrainResponse add(PreviewDrainRequest request) {
+        PreviewDrainResponse page = client.read(OverviewServiceGrpc.getPreviewDrainMethod(), request);
+        page.getStepsList().forEach(step -> steps.put(step.getPool(), step));
+        page.getNotesList().forEach(note -> notes.put(note.getPool(), note.getText()));
+        return page;
+    }
+
+    /** The next step of a pool; empty if it needs none. */
+    Optional<DrainStep> step(String pool) {
+        return Optional.ofNullable(steps.get(pool));
+    }
+
+    Optional<String> note(String pool) {
+        return Optional.ofNullable(notes.get(pool));
+    }
+
+    /** Labels whose drain has cordoned an instance, in the form that a request for one pool needs. */
+    String drainedLabels() {
+        return drainedLabels;
+    }
+}
