@@ -2,7 +2,7 @@
 //
 //	COORDINATOR_URLS=http://n1:7402,http://n2:7402,http://n3:7402 go run member.go POOL INSTANCE
 //
-// Uses the module in clients/go. Guide: docs/guide/clients.md
+// Uses the module in clients/go. Guide: docs/guide/go.md
 package main
 
 import (

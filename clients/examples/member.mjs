@@ -3,7 +3,7 @@
 //
 //     COORDINATOR_URLS=http://n1:7402,http://n2:7402,http://n3:7402 node member.mjs POOL INSTANCE
 //
-// Uses the package in clients/node. Guide: docs/guide/clients.md
+// Uses the package in clients/node. Guide: docs/guide/node.md
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Member } from '../node/index.js'; // 'coordinator-client' if it is installed
 

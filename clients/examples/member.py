@@ -3,7 +3,7 @@
 
     COORDINATOR_URLS=http://n1:7402,http://n2:7402,http://n3:7402 ./member.py POOL INSTANCE
 
-Uses the package in clients/python. Guide: docs/guide/clients.md
+Uses the package in clients/python. Guide: docs/guide/python.md
 """
 import logging
 import signal

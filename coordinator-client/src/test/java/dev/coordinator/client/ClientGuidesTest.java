@@ -23,7 +23,7 @@ final class ClientGuidesTest {
 
     /** {@code <!-- FILE -->} before a block names the file that contains it. */
     @ParameterizedTest
-    @ValueSource(strings = {"checkpoints.md", "clients.md", "migrate.md", "recipes.md"})
+    @ValueSource(strings = {"checkpoints.md", "migrate.md", "node.md", "python.md", "recipes.md"})
     void codeIsPartOfATestedFile(String page) throws IOException {
         List<MatchResult> blocks =
                 CODE.matcher(Files.readString(GUIDES.resolve(page))).results().toList();
