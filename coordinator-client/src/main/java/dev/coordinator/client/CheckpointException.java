@@ -7,7 +7,7 @@ public final class CheckpointException extends RuntimeException {
 
     /** Why a write wasn't confirmed. Except for {@link #OUTCOME_UNKNOWN}, it has changed nothing. */
     public enum Reason {
-        /** This instance doesn't hold that epoch, or no longer. */
+        /** This instance doesn't hold the lease of that epoch. Usually the epoch has ended. */
         NOT_PRIMARY,
         /** A name or a value is invalid. */
         INVALID,
@@ -22,8 +22,8 @@ public final class CheckpointException extends RuntimeException {
         /** The write was rejected for another cause, such as the access rules. */
         REJECTED,
         /**
-         * The write was sent and may have been applied: the lease has ended before its result arrived, or only a
-         * repetition was rejected. The next primary may receive it.
+         * The write may have been applied, so the next primary may receive it. Either the lease ended before the result
+         * arrived, or one attempt had no result and the next one was rejected.
          */
         OUTCOME_UNKNOWN
     }

@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Named values that a primary hands to the next one; see {@link Membership#checkpoints}.
+ * Named values that a primary leaves for the next one, such as the offset in a queue; see
+ * {@link Membership#checkpoints}.
  *
- * @param values at most 32, and 4096 bytes of UTF-8 for all names and values together
+ * @param values the values by name: at most 32, with at most 4096 bytes of UTF-8 for all names and values together
  * @param mayBeOld whether the cluster was restored from a backup since the last write, so that confirmed writes may be
  *     missing
  */
@@ -35,7 +36,7 @@ public record Checkpoints(Map<String, String> values, boolean mayBeOld) {
     }
 
     /**
-     * Returns what a write would make of these checkpoints. Writes nothing.
+     * Returns a copy with these changes applied, as a write would apply them. Sends nothing to the cluster.
      *
      * @param changes as in {@link Membership#writeCheckpoints}
      * @throws CheckpointException if a change is invalid, or the result is too large

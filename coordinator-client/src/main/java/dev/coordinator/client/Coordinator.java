@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>The client uses one stream to one coordinator, and switches to another coordinator when responses stop. It retries
- * until it is closed. All its threads are daemon threads, so it never keeps the process alive, and listeners are never
- * called on a network thread. Thread-safe.
+ * <p>The client uses one stream to one node, and switches to another node when responses stop. It retries until it is
+ * closed. All its threads are daemon threads, so it never keeps the process alive, and listeners are never called on a
+ * network thread. Thread-safe.
  */
 public final class Coordinator implements AutoCloseable {
 
@@ -73,7 +73,7 @@ public final class Coordinator implements AutoCloseable {
     /**
      * Connects with the default settings: plaintext, no token. Returns at once; the client connects in the background.
      *
-     * @param endpoints {@code host:port} of each coordinator, in any form that {@link Endpoint#parseAll} accepts
+     * @param endpoints {@code host:port} of each node, in any form that {@link Endpoint#parseAll} accepts
      * @throws IllegalArgumentException if an endpoint is malformed
      */
     public static Coordinator connect(String... endpoints) {
@@ -81,8 +81,8 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Returns a client without a cluster, for development: <b>every instance is primary</b> while it is electable. Epochs
-     * begin at 1, and there are no signed tokens.
+     * Returns a client without a cluster, for development: <b>every instance is primary</b> while it is electable.
+     * Epochs begin at 1, and there are no signed tokens.
      */
     public static Coordinator standalone() {
         new BackgroundLog(Coordinator.class)
@@ -111,8 +111,8 @@ public final class Coordinator implements AutoCloseable {
      * Membership#whilePrimary}.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
-     *     has locked the member's state directory
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
+     *     instance id has locked the member's state directory
      * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member) {
@@ -138,8 +138,8 @@ public final class Coordinator implements AutoCloseable {
      * <p>Waits only for the member's state directory, if it has one. The first check-in is sent in the background.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
-     *     has locked the member's state directory
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
+     *     instance id has locked the member's state directory
      * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, PrimaryListener listener) {
@@ -147,12 +147,12 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Joins a pool with a given incarnation, which can replace earlier runs of the same instance that are certainly
-     * dead.
+     * Joins a pool with a given incarnation, which can replace earlier processes of the same instance that are
+     * certainly dead. Most applications don't need this; see {@link Incarnation}.
      *
      * @throws IllegalArgumentException if this client has already joined as that instance
-     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another run of the instance
-     *     has locked the member's state directory
+     * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
+     *     instance id has locked the member's state directory
      * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, Incarnation run, PrimaryListener listener) {

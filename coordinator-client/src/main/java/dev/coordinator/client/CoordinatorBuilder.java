@@ -58,8 +58,8 @@ public final class CoordinatorBuilder {
     }
 
     /**
-     * Sets how long to wait for a response, at most, before the client tries another coordinator: 100 ms to 1 h, by
-     * default 5 s.
+     * Sets the longest time that the client waits for a response before it tries another node. The range is 100 ms to 1
+     * h, and the default is 5 s.
      */
     public CoordinatorBuilder attemptTimeout(Duration timeout) {
         this.attemptTimeout = requireInRange("attemptTimeout", timeout, Duration.ofMillis(100));
@@ -67,8 +67,9 @@ public final class CoordinatorBuilder {
     }
 
     /**
-     * Sets how long closing waits for the application to stop and for the coordinator to confirm: 1 ms to 1 h, by
-     * default 10 s.
+     * Sets how long closing waits for the application to stop and for the cluster to confirm that the instance has
+     * left. If the application needs longer, its lease isn't released but expires. The range is 1 ms to 1 h, and the
+     * default is 10 s.
      */
     public CoordinatorBuilder closeTimeout(Duration timeout) {
         this.closeTimeout = requireInRange("closeTimeout", timeout, Duration.ofMillis(1));
@@ -110,8 +111,7 @@ public final class CoordinatorBuilder {
     }
 
     /**
-     * Creates the client and returns at once, also when no coordinator can be reached: the client connects in the
-     * background.
+     * Creates the client and returns at once, even if no node can be reached: the client connects in the background.
      */
     public Coordinator connect() {
         return new Coordinator(this, new ClientEventLoop(time), new SecureRandom());

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Address of one coordinator's gRPC API: a TCP port or a Unix domain socket. {@code toString()} returns a form that
+ * Address of one node's gRPC API: a TCP port or a Unix domain socket. {@code toString()} returns a form that
  * {@link #parse} accepts.
  */
 public sealed interface Endpoint permits TcpEndpoint, UnixEndpoint {

@@ -3,7 +3,7 @@ package dev.coordinator.client;
 /**
  * Period in which one instance is primary without interruption. Its number is the fencing token.
  *
- * <p>Each new epoch of a cluster has a higher number than all before it (S2). A resource that rejects numbers below the
+ * <p>Each new epoch of a cluster has a higher number than all before it. A resource that rejects numbers below the
  * highest it has seen is therefore protected from late writes of an earlier primary.
  *
  * @param number from 1 to 2^53 - 1

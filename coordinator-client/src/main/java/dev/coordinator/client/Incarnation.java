@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One run of an instance, with the earlier runs that it replaces.
+ * Identity of one process of an instance, with the earlier processes that it replaces. The instance id stays the same
+ * after a restart; the incarnation changes.
  *
  * <p>Most applications need only {@link Coordinator#join(Member)}, which draws a random incarnation. A process that
- * remembers its runs across restarts can replace its dead predecessor at once, instead of waiting until that one's
- * lease expires. {@link Member#stateDirectory(java.nio.file.Path)} does that for you. To do it yourself:
+ * remembers its incarnations across restarts can replace its dead predecessor at once, instead of waiting until that
+ * one's lease expires. {@link Member#stateDirectory(java.nio.file.Path)} does that for you. To do it yourself:
  *
  * <ol>
  * <li>Draw a number with {@link #random()} and write it to a file.
@@ -18,18 +19,19 @@ import java.util.Set;
  * <li>After {@link Membership#isRegistered()}, remove the earlier numbers from the file.
  * </ol>
  *
- * @param number of this run: random, not 0
- * @param supersedes the numbers of earlier runs of the same instance, at most {@link #MAX_SUPERSEDED}; none is 0, the
- *     run's own, or named twice. <b>This declares those runs dead:</b> a lease that one of them holds counts as
- *     released. It is true only while you hold the exclusive lock under which the numbers were written, and if nothing
- *     that those runs started still acts as primary. A false declaration allows two primaries at the same time.
+ * @param number a random number other than 0 that identifies this process
+ * @param supersedes the numbers of earlier processes of the same instance, at most {@link #MAX_SUPERSEDED}. They must
+ *     differ from 0, from {@code number} and from each other. <b>This declares those processes dead:</b> a lease that
+ *     one of them holds counts as released. Declare it only while you hold the exclusive lock under which the numbers
+ *     were written, and only if nothing that those processes started still acts as primary. A false declaration allows
+ *     two primaries at the same time.
  */
 public record Incarnation(long number, List<Long> supersedes) {
 
-    /** Maximum number of superseded runs that one check-in may name. */
+    /** Maximum number of superseded incarnations that one check-in may name. */
     public static final int MAX_SUPERSEDED = 16;
 
-    /** Older name of {@link #MAX_SUPERSEDED}. */
+    /** Older name of {@link #MAX_SUPERSEDED}. Use that constant in new code. */
     public static final int MOST_SUPERSEDED = MAX_SUPERSEDED;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -48,13 +50,16 @@ public record Incarnation(long number, List<Long> supersedes) {
         }
     }
 
-    /** Returns a new run with a random number that replaces no earlier run. */
+    /** Returns a new incarnation with a random number, which replaces no earlier one. */
     public static Incarnation random() {
         long drawn = RANDOM.nextLong();
         return drawn == 0 ? random() : new Incarnation(drawn, List.of());
     }
 
-    /** Returns the same run, replacing these earlier runs; see {@link Incarnation} for what that declares. */
+    /**
+     * Returns a copy that replaces these earlier incarnations. <b>That declares their processes dead</b>; see
+     * {@link Incarnation}.
+     */
     public Incarnation superseding(List<Long> dead) {
         return new Incarnation(number, dead);
     }

@@ -9,8 +9,8 @@ import java.util.Map;
  * @param instanceId id of the instance
  * @param epoch the epoch that the instance holds
  * @param since when the epoch began, by the wall clock of the cluster; for display only
- * @param address as the instance reported it; may be empty
- * @param labels as the instance reported them
+ * @param address the address that the instance has reported; may be empty
+ * @param labels the labels that the instance has reported
  * @param confirmed whether the instance has renewed the lease at least once, so it knows that it is primary
  */
 public record KnownPrimary(

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Describes an instance to its pool: two names, and optional attributes.
+ * Description of an instance that joins a pool: the name of the pool, the id of the instance, and options.
  *
  * <pre>{@code
  * Member member = Member.of("billing", "billing-1")
@@ -30,12 +30,13 @@ import java.util.regex.Pattern;
  * @param address where the application can be reached; shown to others and not interpreted; at most 256 characters
  * @param priority instances with a higher priority are preferred as primary; -1000000 to 1000000
  * @param labels at most 16; keys of 1 to 63 characters of {@code [A-Za-z0-9._/-]}, values of at most 256 characters
- * @param leaseTtl lease that the application wants for its pool, from 1 s to 3 h; zero: no wish. An operator's settings win
- * @param spread whether the primaries of many pools spread over the instances; see {@link #effectivePriority()}. The
- *     priority must then be from -999 to 999
+ * @param leaseTtl the TTL that the application asks for, from 1 s to 3 h, or zero to ask for none. An operator's
+ *     settings take precedence
+ * @param spread whether each pool prefers a different instance, so that one host doesn't get all primaries; see
+ *     {@link #effectivePriority()}. The priority must then be from -999 to 999
  * @param endsWithProcess whether the agent may end the lease when this process has exited; see {@link
  *     #endsWithProcess(boolean)}
- * @param stateDirectory where the client records the runs of this instance; see {@link #stateDirectory(Path)}
+ * @param stateDirectory where the client records the processes of this instance; see {@link #stateDirectory(Path)}
  */
 public record Member(
         String pool,
@@ -71,7 +72,7 @@ public record Member(
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));
     }
 
-    /** Creates a member that doesn't end with its process, and has no state directory. */
+    /** Creates a member without {@code endsWithProcess} and without a state directory. */
     public Member(
             String pool,
             String instanceId,
@@ -83,7 +84,7 @@ public record Member(
         this(pool, instanceId, address, priority, labels, leaseTtl, spread, false, Optional.empty());
     }
 
-    /** Creates a member that states no lease, and doesn't spread. */
+    /** Creates a member that asks for no TTL and doesn't use {@code spread}. */
     public Member(String pool, String instanceId, String address, int priority, Map<String, String> labels) {
         this(pool, instanceId, address, priority, labels, Duration.ZERO, false);
     }
@@ -122,42 +123,50 @@ public record Member(
         return labels(more);
     }
 
-    /** Returns a copy that states another lease for its pool. */
+    /**
+     * Returns a copy that asks for this lease TTL, from 1 s to 3 h. An operator's settings for the pool take
+     * precedence.
+     */
     public Member leaseTtl(Duration newLeaseTtl) {
         return new Member(
                 pool, instanceId, address, priority, labels, newLeaseTtl, spread, endsWithProcess, stateDirectory);
     }
 
-    /** Returns a copy that spreads, or doesn't. */
+    /**
+     * Returns a copy with spread turned on or off. With spread, each pool prefers a different instance, so that one
+     * host doesn't get all primaries. Use it in all instances of a pool, with a priority from -999 to 999.
+     */
     public Member spread(boolean newSpread) {
         return new Member(
                 pool, instanceId, address, priority, labels, leaseTtl, newSpread, endsWithProcess, stateDirectory);
     }
 
     /**
-     * Returns a copy that declares that its work ends with this process, or doesn't. When the kernel confirms that the
-     * process has exited, the agent on its host ends the lease, and the next primary follows at once.
+     * Returns a copy that declares whether the work ends with this process. If it does, the agent on its host ends the
+     * lease when the kernel confirms that the process has exited, and the next primary follows at once.
      *
-     * <p><b>Don't declare it if child processes do the work</b>, because they can outlive this process. A write of the dead
-     * process can also still be on its way, so protect resources with the fencing token.
+     * <p><b>Don't declare it if child processes do the work</b>, because they can outlive this process. A write of the
+     * dead process can also still be on its way, so protect resources with the fencing token.
      *
-     * <p>The client must be connected to the agent's socket, such as {@code unix:/run/coordinator-agent/api.sock}. If no
-     * agent watches the process, the client logs one warning, and after a crash the lease runs out as usual.
+     * <p>The client must be connected to the agent's socket, such as {@code unix:/run/coordinator-agent/api.sock}. If
+     * no agent watches the process, the client logs one warning, and after a crash the lease expires as usual.
      */
     public Member endsWithProcess(boolean ends) {
         return new Member(pool, instanceId, address, priority, labels, leaseTtl, spread, ends, stateDirectory);
     }
 
     /**
-     * Returns a copy that records its runs in this directory. After a crash, the restarted process then ends the lease of
-     * its dead predecessor, instead of waiting until that lease runs out.
+     * Returns a copy that records this process in a state directory. After a crash, the restarted process then ends the
+     * lease of its dead predecessor, instead of waiting until that lease expires.
      *
      * <p><b>Don't use it if child processes do the work</b>, because they can outlive this process.
      *
-     * <p>{@link Coordinator#join} creates the directory and locks the files of this instance in it, until the membership is
-     * closed and its work has stopped, or the process has ended. Meanwhile, another run with the same instance id and
-     * directory can't join. The record counts only on Linux, on a local file system, and until the next boot; a copy never
-     * counts. Otherwise the client logs a warning, and waits for the old lease.
+     * <p>{@link Coordinator#join} creates the directory and locks the files of this instance in it. The lock ends with
+     * the process, or when the membership is closed and its work has stopped. Until then, another process with the same
+     * instance id and directory can't join.
+     *
+     * <p>This needs Linux and a local file system. Without them, after a reboot, and with a copied directory, the
+     * client can't be sure that its predecessor is dead. It then logs a warning, and waits for the old lease to expire.
      */
     public Member stateDirectory(Path directory) {
         return new Member(
@@ -171,9 +180,10 @@ public record Member(
     }
 
     /**
-     * Returns the priority that the cluster receives. With {@code spread}, that is {@code 1000 * priority - hash % 1000}.
-     * The hash is the first four bytes of the SHA-256 of pool, a space and instance id, as an unsigned big-endian number.
-     * So each pool prefers another instance, and a higher priority still wins.
+     * Returns the priority that the cluster receives. With {@code spread}, that is
+     * {@code 1000 * priority - hash % 1000}. The hash is the first four bytes of the SHA-256 of pool, a space and
+     * instance id, as an unsigned big-endian number. So each pool prefers another instance, and a higher priority still
+     * wins.
      */
     public int effectivePriority() {
         if (!spread) {

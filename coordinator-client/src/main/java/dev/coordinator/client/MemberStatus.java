@@ -6,9 +6,10 @@ import java.util.Optional;
 /**
  * State of a membership for health pages and logs. Use {@link Membership#isPrimary()} for decisions.
  *
- * @param role by the last response and the local lease
- * @param reason for the role, as the cluster names it, such as {@code ANOTHER_HOLDS}; empty if it gave none
- * @param primary the primary of the pool, by the last response
+ * @param role the role of this instance, according to the last response and the local copy of the lease
+ * @param reason why the instance has this role, as the cluster names it, such as {@code ANOTHER_HOLDS}; empty if it
+ *     gave none
+ * @param primary the primary of the pool, according to the last response
  * @param nextInLine ids of the instances that would take over if the primary failed, best first, at most 2
  * @param paused whether an operator has suspended automatic failovers of the pool
  * @param failure why the latest check-in has failed; empty if it succeeded

@@ -51,9 +51,9 @@ public interface Membership extends AutoCloseable {
     OptionalLong fencingToken();
 
     /**
-     * Older name of {@link #requestSignedTokens}, which does the same.
+     * Older name of {@link #requestSignedTokens}, which does the same. Use that method in new code.
      *
-     * @param resource as there
+     * @param resource the name of the resource that verifies the tokens
      */
     void signFor(String resource);
 
@@ -82,10 +82,10 @@ public interface Membership extends AutoCloseable {
     Optional<Lease> lease();
 
     /**
-     * Returns the checkpoints of the pool: those that came with the grant of this epoch, changed by its confirmed writes
-     * and by operators. They are known before the work of the epoch starts. Needs no network.
+     * Returns the checkpoints of the pool: the values that earlier primaries have left, with the confirmed writes of
+     * this epoch and any changes by operators. They arrive with the lease, before the work starts. Needs no network.
      *
-     * <p>The default, for other implementations than the client's, has none.
+     * <p>The default implementation, which the client overrides, returns no checkpoints.
      *
      * @throws CheckpointException if this isn't the latest epoch that this membership has held
      */
@@ -100,12 +100,13 @@ public interface Membership extends AutoCloseable {
      * membership.writeCheckpoints(epoch, Map.of("offset", "42"));
      * }</pre>
      *
-     * <p>Waits until the lease ends at most, and ignores interrupts, so a task can write while it stops. Writes are applied
-     * in the order of their calls. A failed write affects neither later writes nor the lease.
+     * <p>This method ignores interrupts, so a task can write while it stops. It waits no longer than the lease lasts.
+     * Writes are applied in the order of their calls. A failed write affects neither later writes nor the lease.
      *
-     * @param epoch of the work that writes
-     * @param values by names of 1 to 128 characters of {@code [A-Za-z0-9._:/-]}. An empty value removes its name; other
-     *     names keep their values. See {@link Checkpoints} for the limits
+     * @param epoch the epoch that the writing work has received
+     * @param values the new values by name. A name has 1 to 128 characters of {@code [A-Za-z0-9._:/-]}. An empty value
+     *     removes its checkpoint, and checkpoints that aren't named keep their values. See {@link Checkpoints} for the
+     *     limits
      * @throws CheckpointException if the write wasn't confirmed
      */
     default void writeCheckpoints(Epoch epoch, Map<String, String> values) {
@@ -113,10 +114,10 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Like {@link #writeCheckpoints}, but returns at once. A release of the lease, also by {@link #close()}, waits for the
-     * writes that were made before the application stopped.
+     * Like {@link #writeCheckpoints}, but returns at once. A release of the lease, also by {@link #close()}, waits for
+     * the writes that were made before the application stopped.
      *
-     * @return fails with a {@link CheckpointException} if the write wasn't confirmed
+     * @return a future that fails with a {@link CheckpointException} if the write wasn't confirmed
      */
     default CompletableFuture<Void> writeCheckpointsAsync(Epoch epoch, Map<String, String> values) {
         return CompletableFuture.runAsync(() -> writeCheckpoints(epoch, values), Runnable::run);
@@ -129,7 +130,7 @@ public interface Membership extends AutoCloseable {
      * Calls the listener whenever {@link #primary()} has changed, and first with the primary that is already known. The
      * calls come one at a time on the executor for callbacks; a slow listener skips changes.
      *
-     * <p>The default, for other implementations than the client's, reports only the primary that is already known.
+     * <p>The default implementation, which the client overrides, reports only the primary that is already known.
      *
      * @return a registration; close it to unregister the listener
      */
@@ -141,7 +142,10 @@ public interface Membership extends AutoCloseable {
     /** Returns the state of this membership for health pages and logs. Use {@link #isPrimary()} for decisions. */
     MemberStatus status();
 
-    /** Returns the latest new reason that the cluster gave for not using {@link Member#leaseTtl()}; empty if it gave none. */
+    /**
+     * Returns why the pool doesn't use the TTL that {@link Member#leaseTtl()} asks for, as the cluster last explained
+     * it; empty if it has given no reason.
+     */
     default Optional<String> leaseTtlNotice() {
         return Optional.empty();
     }
@@ -149,16 +153,19 @@ public interface Membership extends AutoCloseable {
     /** Returns what this instance reports about itself. */
     Member member();
 
-    /** Returns the incarnation, a random number other than 0 that identifies this run of the instance. */
+    /**
+     * Returns the incarnation, a random number other than 0 that tells this process from earlier and later processes
+     * with the same instance id.
+     */
     long incarnation();
 
-    /** Older name of {@link #isRegistered()}, which returns the same. */
+    /** Older name of {@link #isRegistered()}, which returns the same. Use that method in new code. */
     boolean isSeated();
 
     /**
-     * Returns whether the cluster has accepted this run as the current run of its instance, now or at an earlier time.
-     * The runs that it supersedes have then ended for the cluster too, and need not be remembered any more; see {@link
-     * Incarnation}.
+     * Returns whether the cluster has ever accepted this incarnation as the current one of its instance. If so, the
+     * cluster has also ended the incarnations that this one supersedes, and you can forget them; see
+     * {@link Incarnation}.
      */
     default boolean isRegistered() {
         return isSeated();
@@ -176,8 +183,8 @@ public interface Membership extends AutoCloseable {
      * }</pre>
      *
      * <p>The thread is interrupted when the lease has ended or is to be released. A lease is released only after the
-     * task has returned, so a task that ignores interrupts keeps the lease until it expires. In the next epoch the task
-     * starts only after its previous run has returned. If the task was interrupted for a step-down that is then
+     * task has returned, so a task that ignores interrupts keeps the lease until it expires. In the next epoch, the
+     * task starts only after its previous call has returned. If the task was interrupted for a handover that is then
      * cancelled, it runs again in the same epoch.
      *
      * <p><b>If the task returns or throws, the instance stays primary without working.</b> Use {@link
@@ -188,11 +195,13 @@ public interface Membership extends AutoCloseable {
     Registration whilePrimary(PrimaryTask task);
 
     /**
-     * Runs a task like {@link #whilePrimary}, and releases the lease when the task returns or throws without having been
-     * asked to stop. The task runs again when this instance is primary again.
+     * Runs a task like {@link #whilePrimary}, and releases the lease when the task returns or throws without having
+     * been asked to stop. The instance stays in the pool, so the task runs again the next time that it is primary. That
+     * can be at once, if there is no other candidate.
      *
-     * <p>After a task that fails, or returns within a second, the instance is unelectable for 1 s. That doubles each
-     * time, up to 15 s. The default, for other implementations than the client's, only releases the lease.
+     * <p>The client backs off after a task that fails, or that returns within a second: the instance is unelectable for
+     * 1 s. That time doubles with each repetition, up to 15 s. The default implementation, which the client overrides,
+     * only releases the lease.
      *
      * @return a registration; close it to unregister the task, which doesn't release the lease
      */
@@ -207,12 +216,12 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Returns why the work of this epoch must stop; empty while it may continue. An interrupted task can ask this to decide
-     * whether it still has time to finish its batch. Needs no network.
+     * Returns why the work of this epoch must stop; empty while it may continue. An interrupted task can ask this to
+     * decide whether it still has time to finish its batch. Needs no network.
      *
-     * <p>It is the first reason, as {@link PrimaryListener#onStandby} receives it. The lease may have ended since: {@link
-     * #isPrimary()} tells that. The default, for other implementations than the client's, knows only {@link
-     * StandbyReason#EPOCH_ENDED}.
+     * <p>The result is the first reason that arose, the one that {@link PrimaryListener#onStandby} receives. The lease
+     * may have ended since then: ask {@link #isPrimary()}. The default implementation, which the client overrides,
+     * knows only {@link StandbyReason#EPOCH_ENDED}.
      */
     default Optional<StandbyReason> stopReason(Epoch epoch) {
         return fencingToken().equals(OptionalLong.of(epoch.number()))
@@ -221,12 +230,13 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Replaces this primary if its work hangs: from now on, and from the start of each epoch, the application must call
-     * {@link #progress()} at least once per {@code limit}.
+     * Sets a deadline for progress, so that this primary is replaced if its work hangs. The application must then call
+     * {@link #progress()} at least once per {@code limit}. The time counts from now, and again from the start of each
+     * epoch.
      *
-     * <p>Otherwise the client stops the application as for {@link #unelectable}. The instance is electable again a second
-     * after the application has stopped. If it never stops, the lease expires. The default, for other implementations
-     * than the client's, sets no deadline.
+     * <p>If the application misses the deadline, the client stops it as for {@link #unelectable}. The instance is
+     * electable again a second after the application has stopped. If it never stops, the lease expires. The default
+     * implementation, which the client overrides, sets no deadline.
      *
      * @param limit from 1 ms to 365 days
      */
@@ -242,8 +252,8 @@ public interface Membership extends AutoCloseable {
      * and interrupts the tasks. Then it releases the lease, and the cluster chooses another instance. In the meantime
      * the lease isn't renewed.
      *
-     * @param reason shown to operators. Any text is accepted, also the message of an exception that has none: the client
-     *     shortens it to one line of 256 characters
+     * @param reason shown to operators. Any text is accepted, also the message of an exception that has none: the
+     *     client shortens it to one line of 256 characters
      */
     void unelectable(@Nullable String reason);
 
@@ -263,15 +273,15 @@ public interface Membership extends AutoCloseable {
     void update(Member member);
 
     /**
-     * Releases the lease after the application has stopped. The instance stays a standby, and ranks last for one
-     * check-in interval. Does nothing if it isn't primary.
+     * Asks the application to stop, and releases the lease when it has. The instance stays in the pool as a standby.
+     * For one check-in interval, every other candidate is preferred to it. Does nothing if the instance isn't primary.
      */
     void release();
 
     /**
      * Releases the lease because the work of this epoch has failed, as {@link #whilePrimaryThenHandOver} does after an
-     * exception: the history of the pool shows the error, and the instance is unelectable for 1 to 15 s. Does nothing if
-     * that epoch has ended. The default, for other implementations than the client's, only releases the lease.
+     * exception: the history of the pool shows the error, and the instance is unelectable for 1 to 15 s. Does nothing
+     * if that epoch has ended. The default implementation, which the client overrides, only releases the lease.
      */
     default void releaseAfterFailure(Epoch epoch, Throwable failure) {
         release();
@@ -281,9 +291,10 @@ public interface Membership extends AutoCloseable {
      * Leaves the pool. If this instance is primary, stops the application and releases the lease, so that another
      * instance takes over at once.
      *
-     * <p>Waits for that up to the client's close timeout, except when called from a callback or task of this
-     * membership. It also waits on an interrupted thread, and keeps the thread's interrupt status. If the application
-     * doesn't stop in time, the lease isn't released but expires. Safe to repeat.
+     * <p>This method waits for that, at most for the {@linkplain CoordinatorBuilder#closeTimeout close timeout}, except
+     * when called from a callback or task of this membership. It also waits on an interrupted thread, and keeps the
+     * thread's interrupt status. If the application doesn't stop in time, the lease isn't released but expires. Safe to
+     * repeat.
      */
     @Override
     void close();

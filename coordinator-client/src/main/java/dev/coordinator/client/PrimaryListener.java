@@ -3,34 +3,38 @@ package dev.coordinator.client;
 /**
  * Listener for an application that starts work when it becomes primary and stops it when it no longer is.
  *
- * <p>The calls of one membership come one at a time and in order, on the client's callback executor. Each {@link
- * #onPrimary} is followed by exactly one {@link #onStandby}, which never comes alone. An epoch that ends before its
- * {@code onPrimary} could be called isn't reported. The client continues to check in during a call, however long it
- * takes. An exception is logged and counts as a return.
+ * <p>The calls of one membership come one at a time and in order, on the client's callback executor. Each
+ * {@link #onPrimary} is followed by exactly one {@link #onStandby}, and {@code onStandby} is never called otherwise. An
+ * epoch that ends before its {@code onPrimary} could be called isn't reported. The client continues to check in during
+ * a call, however long it takes. An exception is logged and counts as a return.
  *
- * <p>A step-down can be cancelled. If that happens before {@code onStandby} is called, no call is made. Otherwise
+ * <p>The cluster can cancel a handover. If that happens before {@code onStandby} is called, no call is made. Otherwise
  * {@code onPrimary} is called again with the same epoch, after {@code onStandby} has returned.
  *
- * <p>Calls can be late; {@link Membership#isPrimary()} never is.
+ * <p>A call can be late, for example after the process was suspended. {@link Membership#isPrimary()} is always up to
+ * date.
  */
 public interface PrimaryListener {
 
     /**
      * Starts the work: this instance is now primary.
      *
-     * @param epoch its number is the fencing token for everything that the application writes
+     * @param epoch the new epoch, whose number is the fencing token for everything that the application writes
      */
     void onPrimary(Epoch epoch);
 
     /**
-     * Stops the work, and returns when it has stopped. The lease is held until this method returns and released right
-     * after, unless it has already ended; see {@link Membership#isPrimary()}.
+     * Stops the work. <b>Don't return until it has stopped</b>: the client then releases the lease, and the next
+     * primary starts. An exception counts as a return. If the lease has already ended, the next primary doesn't wait,
+     * so stop at once.
+     *
+     * @param reason why the work must stop, and whether the lease is still held meanwhile
      */
     void onStandby(StandbyReason reason);
 
     /**
-     * Called when another run of this instance has replaced this one, or an operator has evicted it. This membership
-     * has ended permanently. A restarted process joins as a new run.
+     * Called when another process has taken this instance id, or an operator has evicted this one. This membership has
+     * ended permanently. A restarted process can join again.
      */
     default void onSuperseded(Successor successor) {}
 

@@ -7,8 +7,8 @@ public interface PrimaryTask {
     /**
      * Does the work. The thread is interrupted when the lease has ended or is to be released; return soon after that.
      *
-     * @param epoch its number is the fencing token for everything that the task writes
-     * @throws Exception is logged; the task doesn't run again in this epoch
+     * @param epoch the current epoch, whose number is the fencing token for everything that the task writes
+     * @throws Exception if the work fails. The client logs it, and the task doesn't run again in this epoch
      */
     void run(Epoch epoch) throws Exception;
 }

@@ -3,8 +3,8 @@ package dev.coordinator.client;
 /** Reason why a primary has to stop. */
 public enum StandbyReason {
     /**
-     * The cluster requested a step-down. The lease is held until the application has stopped; the step-down may still
-     * be cancelled.
+     * The cluster hands the lease over to another instance. The lease is held until the application has stopped. The
+     * handover may still be cancelled.
      */
     STEP_DOWN,
     /** The application called {@link Membership#release()}. The lease is held until the application has stopped. */
@@ -17,11 +17,11 @@ public enum StandbyReason {
     UNELECTABLE,
     /** The membership is being closed. The lease is held until the application has stopped. */
     CLOSED,
-    /** The lease has expired by the local clock, because no response came in time. */
+    /** The lease has expired by the local clock, because no renewal was confirmed in time. Stop at once. */
     LEASE_ENDED,
-    /** The cluster has ended the epoch. */
+    /** The cluster has ended the epoch. Stop at once. */
     EPOCH_ENDED,
-    /** Another run of this instance has replaced this one, or an operator has evicted it. */
+    /** Another process has taken this instance id, or an operator has evicted this one. Stop at once. */
     SUPERSEDED,
     /** The client has failed with an internal error, and gave up the lease to be safe. Its log shows the error. */
     CLIENT_FAILED

@@ -1,10 +1,10 @@
 package dev.coordinator.client;
 
 /**
- * Run that has replaced an earlier run of the same instance. After an eviction, the evicted run itself until another
- * one joins.
+ * Process that has replaced an earlier process with the same instance id. After an eviction, this describes the evicted
+ * process itself, until another one joins.
  *
- * @param incarnation 0 if unknown
- * @param address as the run reported it; may be empty
+ * @param incarnation the number of its {@link Incarnation}; 0 if unknown
+ * @param address the address that the process has reported; may be empty
  */
 public record Successor(long incarnation, String address) {}

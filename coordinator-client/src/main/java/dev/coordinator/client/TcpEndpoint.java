@@ -4,7 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /**
- * TCP port of a coordinator's gRPC API.
+ * TCP port of a node's gRPC API.
  *
  * @param host a host name, an IPv4 address, or an IPv6 address without brackets
  * @param port from 1 to 65535

@@ -3,10 +3,10 @@ package dev.coordinator.client;
 import java.nio.file.Path;
 
 /**
- * Unix domain socket on this machine where a coordinator or an agent accepts requests. It doesn't use TLS: the
- * permissions of the socket file control who may connect.
+ * Unix domain socket on this machine where a node or an agent accepts requests. It doesn't use TLS: the permissions of
+ * the socket file control who may connect.
  *
- * @param path absolute
+ * @param path absolute path of the socket file
  */
 public record UnixEndpoint(Path path) implements Endpoint {
 

@@ -13,7 +13,7 @@
  *
  * <p>The client checks in with the cluster and keeps a local copy of the lease. The lease counts from the moment before
  * the check-in was sent, on a clock that continues while the machine is suspended. When it ends by that clock, the
- * instance is no longer primary, whatever the network does (S1, S3).
+ * instance is no longer primary, whatever the network does.
  *
  * <p><b>May import</b> the classes of the public API, never those of the private log format. Logs through {@link
  * System.Logger}, so that it needs no logging library.

@@ -20,13 +20,13 @@ import org.springframework.context.annotation.Configuration;
 public class CoordinatorActuatorAutoConfiguration {
 
     /**
-     * Health of the membership. A standby is healthy. So is an instance that can't reach the cluster, or a failure of the
-     * cluster would take the application out of service; its status is unknown.
+     * Health of the membership. A standby is healthy. So is an instance that can't reach the cluster, or a failure of
+     * the cluster would take the application out of service; its status is unknown.
      */
     enum MembershipHealth {
         UP,
         UNKNOWN,
-        /** Another run has replaced this one, which can become primary only after a restart. */
+        /** Another process has replaced this one, which can become primary only after a restart. */
         DOWN;
 
         static MembershipHealth of(ApplicationMembership application) {

@@ -8,13 +8,14 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of the starter. Unknown ones are errors.
+ * Properties of the starter, with the prefix {@code coordinator}. With an unknown property, the application fails to
+ * start.
  *
  * @param enabled Whether to join the pool. If false, this instance always acts as primary: for local development only.
  * @param endpoints Nodes of the cluster, such as n1:7400,n2:7400,n3:7400. Required.
  * @param pool Pool whose instances share one primary. Default: spring.application.name.
- * @param instanceId Id of this instance, which stays the same after a restart. Default: host and port of the web server,
- *     or host and process id.
+ * @param instanceId Id of this instance, which stays the same after a restart. Default: host and port of the web
+ *     server, or host and process id.
  * @param address Where other programs reach this instance. Default: host and port of the web server.
  * @param priority Instances with a higher priority are preferred as primary, -1000000 to 1000000.
  * @param labels Labels that other programs see, at most 16.
@@ -22,13 +23,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param attemptTimeout How long to wait for a response before trying another node, 100 ms to 1 h.
  * @param tokenFile File with the token that authenticates this client.
  * @param tls Encryption of the connection.
- * @param leaseTtl Lease that the application wants for its pools, 1 s to 3 h. An operator's settings win.
- * @param spread Whether each pool prefers another instance, so that primaries spread. A higher priority still wins, and
- *     must be from -999 to 999.
+ * @param leaseTtl Lease TTL that the application asks for in its pools, 1 s to 3 h. An operator's settings take
+ *     precedence.
+ * @param spread Whether each pool prefers a different instance, so that one host doesn't get all primaries. A higher
+ *     priority still wins, and must be from -999 to 999.
  * @param endsWithProcess Whether the agent ends the lease when this process has exited. Needs the agent's socket as the
  *     endpoint. Not for applications whose child processes do the work.
- * @param stateDir Local directory by which a restarted process ends the lease of its dead predecessor. Needs an instance
- *     id that stays the same.
+ * @param stateDir Local directory that lets a restarted process end the lease of its dead predecessor. Needs an
+ *     instance id that stays the same.
  */
 @ConfigurationProperties(prefix = "coordinator", ignoreUnknownFields = false)
 public record CoordinatorProperties(
@@ -51,7 +53,7 @@ public record CoordinatorProperties(
     @ConstructorBinding
     public CoordinatorProperties {}
 
-    /** Creates settings that don't end with the process, and have no state directory. */
+    /** Creates settings without {@code endsWithProcess} and without a state directory. */
     public CoordinatorProperties(
             boolean enabled,
             List<String> endpoints,
@@ -84,7 +86,7 @@ public record CoordinatorProperties(
                 "");
     }
 
-    /** Creates settings that state no lease, and don't spread. */
+    /** Creates settings that ask for no TTL and don't use {@code spread}. */
     public CoordinatorProperties(
             boolean enabled,
             List<String> endpoints,
@@ -117,7 +119,7 @@ public record CoordinatorProperties(
      * Files in PEM format, read again for each new connection.
      *
      * @param enabled Whether to use TLS. Any of the files also enables it.
-     * @param ca Certificates of the trusted authorities. Default: those that this Java installation trusts.
+     * @param ca Certificates of the trusted CAs. Default: those that this Java installation trusts.
      * @param certificate Client certificate, if the cluster requires one.
      * @param key Key of the client certificate, in PEM and not encrypted.
      */

@@ -3,10 +3,11 @@ package dev.coordinator.spring;
 import dev.coordinator.client.Epoch;
 
 /**
- * Epoch in which the current {@link PrimaryOnly} method runs: the fencing token for what it writes. Inject it as a bean.
+ * Epoch in which the current {@link PrimaryOnly} method runs: the fencing token for what it writes. Inject it as a
+ * bean.
  *
- * <p>It stays the same during a run, also if the lease ends. So a resource that rejects lower numbers than the highest
- * it has seen also rejects late writes of that run.
+ * <p>The epoch stays the same until the method returns, even if the lease ends. So a late write of that method carries
+ * the old epoch, and a resource with a fence rejects it.
  */
 @FunctionalInterface
 public interface CurrentEpoch {
@@ -14,7 +15,8 @@ public interface CurrentEpoch {
     /**
      * Returns the epoch.
      *
-     * @throws IllegalStateException if no such method runs in this thread. Pass the epoch on to other threads.
+     * @throws IllegalStateException if no {@link PrimaryOnly} method runs in this thread. If another thread needs the
+     *     epoch, pass it as an argument.
      */
     Epoch get();
 

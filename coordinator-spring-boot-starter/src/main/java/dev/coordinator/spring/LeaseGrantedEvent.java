@@ -5,6 +5,6 @@ import dev.coordinator.client.Epoch;
 /**
  * Event of the application context: this instance is now primary.
  *
- * @param epoch its number is the fencing token for everything that the application writes
+ * @param epoch the new epoch, whose number is the fencing token for everything that the application writes
  */
 public record LeaseGrantedEvent(Epoch epoch) {}

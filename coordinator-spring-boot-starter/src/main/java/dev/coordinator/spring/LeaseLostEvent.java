@@ -4,10 +4,10 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.StandbyReason;
 
 /**
- * Event of the application context: this instance must stop to act as primary. If the lease is handed over, it is
+ * Event of the application context: this instance must stop its work as primary. If the lease is handed over, it is
  * released after all listeners have returned.
  *
  * @param epoch the epoch that ends
- * @param reason tells whether the lease is still held
+ * @param reason why the work must stop, and whether the lease is still held meanwhile
  */
 public record LeaseLostEvent(Epoch epoch, StandbyReason reason) {}

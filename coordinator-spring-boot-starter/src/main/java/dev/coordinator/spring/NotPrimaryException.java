@@ -1,8 +1,10 @@
 package dev.coordinator.spring;
 
 /**
- * Thrown by a {@link PrimaryOnly} method that returns a value, if this instance isn't primary. Also thrown by any such
- * method that is called within another one, if the lease has ended since that began.
+ * Thrown by a {@link PrimaryOnly} method that returns a value, if this instance isn't primary.
+ *
+ * <p>A nested call throws it too, even of a {@code void} method, if the lease has ended since the outer
+ * {@code @PrimaryOnly} method began.
  */
 public final class NotPrimaryException extends IllegalStateException {
 

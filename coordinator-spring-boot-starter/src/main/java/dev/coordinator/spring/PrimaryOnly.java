@@ -27,8 +27,8 @@ import java.lang.annotation.Target;
  * <p>The lease is released only after the method has returned. If the lease is handed over, the method may finish
  * within {@code coordinator.stop-timeout}. After that, or as soon as the lease has ended, its thread is interrupted.
  *
- * <p>As with all annotations of this kind, Spring sees only calls from other beans and from its scheduler, not {@code
- * this.sendInvoices()}.
+ * <p>As with {@code @Transactional}, Spring intercepts only calls from other beans and from its scheduler, not
+ * {@code this.sendInvoices()}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -42,8 +42,8 @@ public @interface PrimaryOnly {
     String pool() default "";
 
     /**
-     * Longest time that a run may need, such as {@code "10m"}; from 1 ms to 365 days. Default: no limit. May contain
-     * placeholders.
+     * Longest time that one call of the method may take, such as {@code "10m"}; from 1 ms to 365 days. Default: no
+     * limit. May contain placeholders.
      *
      * <p>After this time the thread is interrupted, and the instance is unelectable in the pool until the method has
      * ended. The lease isn't renewed meanwhile, and is released only after the method has ended.
@@ -51,9 +51,9 @@ public @interface PrimaryOnly {
     String maxDuration() default "";
 
     /**
-     * Name under which the runs of a {@code @Scheduled} method are recorded in the cluster: 1 to 64 characters of {@code
-     * [A-Za-z0-9._:-]}, unique in the application. For {@code cron} and {@code fixedDelay}. May contain placeholders.
-     * Default: runs are not recorded.
+     * Name under which the runs of a {@code @Scheduled} method are recorded in the cluster: 1 to 64 characters of
+     * {@code [A-Za-z0-9._:-]}, unique in the application. For {@code cron} and {@code fixedDelay}. May contain
+     * placeholders. Default: runs are not recorded.
      *
      * <p>A new primary makes up the latest missed run, and never starts a finished one again. Each due run is done or
      * reported. A parameter of type {@link java.time.Instant} receives the due time, for use as an idempotency key.

@@ -41,10 +41,10 @@ import java.util.stream.Collectors;
  *
  * <p>With JUnit, use {@link TestClusterExtension}, which closes the cluster after each test.
  *
- * <p><b>Time passes only in {@link #advance} and {@link #makePrimary}</b>, and while a client is closed or the test writes checkpoints. They call the
- * listeners on the thread of the test, in the order in which it happens in reality, and return when all of them have
- * returned. So a test needs no waiting, and has the same result each time. A listener may call {@link #advance} itself:
- * that is the time that it needs.
+ * <p><b>Time passes only in {@link #advance} and {@link #makePrimary}</b>, and while a client is being closed or the
+ * test writes checkpoints. These calls run the listeners on the thread of the test, in the same order as a real cluster
+ * would, and return when all listeners have returned. So a test needs no waiting, and has the same result each time. To
+ * simulate a slow listener, call {@link #advance} inside it.
  *
  * <p>Tasks of {@link dev.coordinator.client.Membership#whilePrimary} have threads of their own and run in real time.
  * When {@code advance} returns, tasks that may run have been started, and those that must stop have ended. Wait for
@@ -91,8 +91,8 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     }
 
     /**
-     * Creates a cluster with other random numbers. They vary when clients check in and retry, as in reality. The same
-     * seed always gives the same result.
+     * Creates a cluster with this seed for its random numbers. They vary the moments at which clients check in and
+     * retry. The same seed always gives the same result.
      */
     public TestCluster(long seed) {
         this.random = new Random(seed);
@@ -114,7 +114,9 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         return process.client();
     }
 
-    /** Lets time pass, with everything that happens in it. */
+    /**
+     * Lets simulated time pass. Clients check in, leases expire and listeners are called as they would in that time.
+     */
     public void advance(Duration duration) {
         checkOpen();
         if (duration.isNegative()) {
@@ -149,7 +151,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
     }
 
-    /** Returns the checkpoints of a pool, by the state of the cluster. */
+    /** Returns the checkpoints of a pool, as the cluster has stored them. */
     public Map<String, String> checkpoints(String pool) {
         return node.checkpoints(new PoolName(pool));
     }
@@ -197,8 +199,8 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     }
 
     /**
-     * Returns the name of the client that holds the lease of a pool, by the state of the cluster. The client itself may
-     * know less: a primary without a connection stops before the cluster gives its lease to another one.
+     * Returns the name of the client that holds the lease of a pool, as the cluster sees it. The client may see it
+     * differently: a primary without a connection stops before the cluster gives its lease to another one.
      */
     public Optional<String> primary(String pool) {
         return node.primary(new PoolName(pool)).map(SimulatedProcess::name);
@@ -217,16 +219,16 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     }
 
     /**
-     * Freezes a process, like a suspended machine or a long garbage collection: its client does nothing, and no listener
-     * is called. Threads of your application can't be frozen. When a test calls the application in the meantime, it sees
-     * what a thread does that continues before the client has noticed anything.
+     * Freezes a process, like a suspended machine or a long garbage collection: its client does nothing, and no
+     * listener is called. Threads of your application can't be frozen. A test can therefore call the application
+     * meanwhile, to simulate a thread that continues before the client has noticed the pause.
      */
     public void freeze(String client) {
         find(client).freeze();
         record(client + " freezes");
     }
 
-    /** Ends {@link #freeze}. With the next {@link #advance}, the client notices how late it is. */
+    /** Ends {@link #freeze}. With the next {@link #advance}, the client notices how much time has passed. */
     public void wake(String client) {
         find(client).wake();
         record(client + " wakes up");
@@ -234,8 +236,8 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
 
     /**
      * Ends a process without a chance to stop or to release anything. No listener is called, and tasks are interrupted.
-     * {@link #client} starts the process again. Members that end with their process lose their lease at once, as with an
-     * agent. State directories are simulated in memory.
+     * {@link #client} starts the process again. A member with {@code endsWithProcess} loses its lease at once, as with
+     * an agent. State directories are simulated in memory.
      */
     public void crash(String client) {
         SimulatedProcess process = find(client);

@@ -18,7 +18,7 @@ public final class TestClusterExtension extends TestCluster implements AfterEach
     /** Creates a cluster without pools. */
     public TestClusterExtension() {}
 
-    /** Creates a cluster with other random numbers; see {@link TestCluster#TestCluster(long)}. */
+    /** Creates a cluster with this seed for its random numbers; see {@link TestCluster#TestCluster(long)}. */
     public TestClusterExtension(long seed) {
         super(seed);
     }

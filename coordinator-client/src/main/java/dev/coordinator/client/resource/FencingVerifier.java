@@ -70,8 +70,8 @@ public final class FencingVerifier {
     }
 
     /**
-     * Returns a verifier that accepts tokens for longer, for a machine whose clock may be ahead of the cluster's by
-     * {@code clockSkew}.
+     * Returns a verifier that accepts a token for {@code clockSkew} after it has expired. Use it if the clock of this
+     * machine may be ahead of the nodes' clocks.
      */
     public FencingVerifier allowing(Duration clockSkew) {
         return new FencingVerifier(cluster, audience, keys, clockSkew, time);

@@ -77,8 +77,8 @@ public final class VerificationKeys {
     /**
      * Returns keys that are read over HTTP, from the first URL that responds.
      *
-     * @param client decides which servers are trusted. Use TLS: a server that poses as a coordinator could make any
-     *     token valid
+     * @param client decides which servers are trusted. Use TLS: a server that poses as a node could make any token
+     *     valid
      * @param sets one URL for each node, such as {@code https://n1.example:7402/.well-known/jwks.json}
      */
     public static VerificationKeys at(HttpClient client, List<URI> sets) {

@@ -14,16 +14,16 @@ import javax.net.ssl.SSLContext;
  *         .showing(Path.of("client.crt"), Path.of("client.key")); // only if the cluster requires client certificates
  * }</pre>
  *
- * <p>Connections use TLS 1.3. The certificate of a coordinator must be issued by a trusted authority and contain the
- * host name or address of the endpoint.
+ * <p>Connections use TLS 1.3. The certificate of a node must be issued by a trusted CA and contain the host name or
+ * address of the endpoint.
  *
  * <p>Files are in PEM format and read again for each new connection. So certificates can be replaced without a restart,
  * and existing connections continue. If a new file is invalid, the client logs a warning and uses the previous content.
  * Immutable.
  *
- * @param authorities file with the certificates of the trusted authorities; empty: the authorities that this Java
+ * @param authorities file with the certificates of the trusted CAs; if empty, the client trusts the CAs that this Java
  *     installation trusts
- * @param own client certificate for nodes that request one; empty: none
+ * @param own client certificate for nodes that request one; empty if the client has none
  */
 public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
 
@@ -35,17 +35,17 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
      */
     public record Own(Path certificate, Path key) {}
 
-    /** Trusts only the authorities in this file. */
+    /** Returns settings that trust only the CA certificates in this file. */
     public static ClientTls trusting(Path authorities) {
         return new ClientTls(Optional.of(authorities), Optional.empty());
     }
 
-    /** Trusts the authorities that this Java installation trusts. */
+    /** Returns settings that trust the CAs that this Java installation trusts. */
     public static ClientTls trustingThisJava() {
         return new ClientTls(Optional.empty(), Optional.empty());
     }
 
-    /** Returns the same settings with a client certificate. */
+    /** Returns the same settings with a client certificate, for mutual TLS. */
     public ClientTls showing(Path certificate, Path key) {
         return new ClientTls(authorities, Optional.of(new Own(certificate, key)));
     }

@@ -2,7 +2,7 @@ package dev.coordinator.client.tls;
 
 import java.util.Optional;
 
-/** Older name of {@link TlsErrorMessages}, which returns the same. */
+/** Older name of {@link TlsErrorMessages}, which returns the same. Use that class in new code. */
 public final class TlsTrouble {
 
     private TlsTrouble() {}

@@ -1,5 +1,5 @@
 /**
- * TLS of connections to nodes: trusted authorities, client certificates, and explanations of failures.
+ * TLS of connections to nodes: trusted CAs, client certificates, and explanations of failures.
  *
  * <p><b>May import</b> {@code internal}, and no other package of this project.
  */

@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Token that authenticates a client, read again for each stream, or for each call if there are no streams.
+ * Access token that authenticates a client. The client reads it again for each new stream, or for each call if it uses
+ * no streams.
  *
  * <pre>{@code
  * Coordinator.to(endpoints).token(ClientToken.inFile(Path.of("/run/secrets/coordinator-token"))).connect();
@@ -47,7 +48,7 @@ public final class ClientToken {
 
     /**
      * Reads tokens from a function, for example from a secret store. It is called by one thread at a time and may
-     * block. If it throws, the call fails and is retried, as if the coordinator had not responded.
+     * block. If it throws, the call fails and is retried, as if the node had not responded.
      *
      * @param source returns a token; surrounding whitespace is removed
      */
