@@ -44,6 +44,26 @@ public final class ChangeText {
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
     }
 
+    /** Many changes of one kind that move no lease: "12 instances were cordoned". */
+    public static String ofMany(ChangeKind kind, int count) {
+        return count
+                + switch (kind) {
+                    case PAUSED -> " pools were paused";
+                    case RESUMED -> " pools were resumed";
+                    case CORDONED -> " instances were cordoned";
+                    case UNCORDONED -> " cordons ended";
+                    case EVICTED -> " instances were evicted";
+                    case SETTINGS_CHANGED -> " changes of settings";
+                    case CHECKPOINTS_CHANGED -> " changes of checkpoints or jobs";
+                    case POOL_DELETED -> " pools were deleted";
+                    case QUIETED -> " pools waited after a recovery";
+                    case DRAIN_CALLED_OFF -> " handovers were cancelled";
+                    case SWITCHOVER_SCHEDULED -> " switchovers were scheduled";
+                    case SWITCHOVER_DROPPED -> " scheduled switchovers were dropped";
+                    default -> " changes";
+                };
+    }
+
     private static String statedLease(String instance, Matcher stated) {
         return stated.group(1) == null
                 ? "the lease TTL is the default again, because no instance asks for another"
