@@ -20,6 +20,9 @@ public final class JobAnnouncement {
     /** Label for a digest of the file that defines the jobs. Different values within a pool are a finding. */
     public static final String FILE_LABEL = "coordinator/job-file";
 
+    /** Label for the time zone of the host, beside {@link #FILE_LABEL} in a pool without jobs. Compared likewise. */
+    public static final String ZONE_LABEL = "coordinator/job-zone";
+
     private static final String JOBS_LABEL = "coordinator/jobs";
     private static final String UNLISTED = "*";
     private static final int MAX_LABELS = 16;

@@ -17,6 +17,9 @@ public record JobDefinition(
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
+    /** Prefix of the checkpoints that are records of jobs. */
+    static final String RECORD = "job/";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
 
     public JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
@@ -37,6 +40,6 @@ public record JobDefinition(
     }
 
     String checkpoint() {
-        return "job/" + name;
+        return RECORD + name;
     }
 }

@@ -2,18 +2,21 @@ package dev.coordinator.client.internal.job;
 
 import dev.coordinator.client.internal.job.JobRecord.LastRun;
 import dev.coordinator.client.internal.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.PendingRequests.EndedPause;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * One decision about a job, by a primary that doesn't run it at the moment. Pure.
  *
  * <p>Invariants, whatever the clocks do: A due time starts only if it is not in {@link UsedTimes}, and is added with its
  * start; only an interrupted run is repeated. {@link JobRecord#next} passes a due time only if that is started or
- * counted as missed.
+ * counted as missed, or lies within a pause.
  */
 final class JobPlanner {
 
@@ -32,9 +35,12 @@ final class JobPlanner {
     private final JobDefinition job;
     private final JobSchedule schedule;
     private final long now;
+    private final PendingRequests requests;
     private final List<String> reports = new ArrayList<>();
+    private final Set<String> followed = new HashSet<>();
 
-    private JobPlanner(JobDefinition job, long now) {
+    private JobPlanner(JobDefinition job, PendingRequests requests, long now) {
+        this.requests = requests;
         this.job = job;
         this.schedule = job.schedule();
         this.now = now;
@@ -44,23 +50,58 @@ final class JobPlanner {
      * Record to commit. If its run is {@code RUNNING}, that run starts after the commit.
      *
      * @param reports warnings to log after the commit
+     * @param followed prefixes of the requests that the same commit removes
+     * @param isRequested whether the run starts only because an operator has requested it
      */
-    record JobStep(JobRecord record, List<String> reports) {}
+    record JobStep(JobRecord record, List<String> reports, Set<String> followed, boolean isRequested) {}
 
     /** Returns what to commit; empty if the job only has to wait. */
     static Optional<JobStep> plan(JobDefinition job, Optional<String> stored, boolean mayBeOld, long epoch, long now) {
-        JobPlanner planner = new JobPlanner(job, now);
+        return plan(job, stored, PendingRequests.NONE, mayBeOld, epoch, now);
+    }
+
+    /** The same, with the requests of an operator. */
+    static Optional<JobStep> plan(
+            JobDefinition job,
+            Optional<String> stored,
+            PendingRequests requests,
+            boolean mayBeOld,
+            long epoch,
+            long now) {
+        JobPlanner planner = new JobPlanner(job, requests, now);
         Optional<JobRecord> before = stored.flatMap(JobRecord::parse);
         if (before.isEmpty()) {
-            return Optional.of(new JobStep(planner.first(stored).withEpoch(epoch), planner.reports));
+            return Optional.of(planner.step(planner.first(stored), epoch, false));
         }
         JobRecord old = before.get();
         boolean restored =
                 old.epoch() != epoch && (mayBeOld || (old.epoch() > 0 && epoch - old.epoch() > RESTORE_STEP));
-        JobRecord record = planner.advance(old, restored);
-        return record.equals(old) && !restored
+        JobRecord scheduled = planner.advance(old, restored);
+        // A resume is a step of its own, so that taking back a start never has to undo it.
+        boolean runsNow = requests.runNow() && (restored || planner.followed.isEmpty());
+        JobRecord record = runsNow ? planner.runNow(scheduled, restored) : scheduled;
+        return record.equals(old) && !restored && planner.followed.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new JobStep(record.withEpoch(epoch), planner.reports));
+                : Optional.of(planner.step(record, epoch, !record.equals(scheduled)));
+    }
+
+    private JobStep step(JobRecord record, long epoch, boolean isRequested) {
+        return new JobStep(record.withEpoch(epoch), reports, followed, isRequested);
+    }
+
+    /** Starts the requested run, for a due time that no other run has. A run that starts anyway fulfils the request. */
+    private JobRecord runNow(JobRecord record, boolean restored) {
+        followed.add(PendingRequests.RUN);
+        if (restored) {
+            reports.add("a requested run is dropped, because it may have run after the restored backup");
+            return record;
+        }
+        if (record.run().result() == RunResult.RUNNING) {
+            return record;
+        }
+        long due = record.used().firstUnusedFrom(now);
+        JobRecord running = record.withUsed(due, due, schedule).withRun(due, RunResult.RUNNING, 0);
+        return schedule instanceof JobSchedule.FixedDelay ? running.withNext(due) : running;
     }
 
     /** Returns the record after the end of its run. */
@@ -93,7 +134,11 @@ final class JobPlanner {
                 ? old
                 : old.withUsed(run.due(), run.due(), schedule);
         if (run.result() == RunResult.RUNNING) {
-            if (job.repeatsInterrupted() && !restored && run.repeats() < MAX_REPEATS && isInTime(run.due())) {
+            if (job.repeatsInterrupted()
+                    && !restored
+                    && !requests.paused()
+                    && run.repeats() < MAX_REPEATS
+                    && isInTime(run.due())) {
                 reports.add("the run for " + text(run.due()) + " was interrupted, and starts again");
                 return record.withRun(run.due(), RunResult.RUNNING, run.repeats() + 1);
             }
@@ -105,34 +150,57 @@ final class JobPlanner {
         if (record.used().contains(record.next())) {
             record = record.withNext(record.used().firstOpenAfter(record.next(), schedule));
         }
-        return record.next() <= now ? catchUp(record, restored) : realign(record);
+        if (requests.endedPause().isPresent()) {
+            if (!restored) {
+                return resume(record, requests.endedPause().get());
+            }
+            followed.add(PendingRequests.RESUME);
+        }
+        if (requests.paused()) {
+            // The pause may have ended after the backup, so nothing from before the restore may be made up.
+            return restored && record.next() <= now ? record.withUsed(record.next(), now, schedule) : record;
+        }
+        return record.next() <= now ? catchUp(record, now, restored) : realign(record);
     }
 
-    /** Starts the latest due time, and counts the earlier ones as missed. */
-    private JobRecord catchUp(JobRecord record, boolean restored) {
+    /** Skips the due times within a pause. One that was due before it is still made up or counted, in an earlier step. */
+    private JobRecord resume(JobRecord record, EndedPause pause) {
+        long end = Math.min(pause.to(), now);
+        long lastBefore = Math.min(pause.from() - 1, end);
+        if (record.next() <= lastBefore) {
+            return requests.paused() ? record : catchUp(record, lastBefore, false);
+        }
+        followed.add(PendingRequests.RESUME);
+        long next =
+                schedule instanceof JobSchedule.FixedDelay ? end : record.used().firstOpenAfter(end, schedule);
+        return record.withNext(Math.max(record.next(), next));
+    }
+
+    /** Starts the latest due time up to {@code until}, and counts the earlier ones as missed. */
+    private JobRecord catchUp(JobRecord record, long until, boolean restored) {
         UsedTimes used = record.used();
         List<Long> passed = new ArrayList<>();
         long due = record.next();
-        while (due <= now && passed.size() <= MAX_COUNTED) {
+        while (due <= until && passed.size() <= MAX_COUNTED) {
             passed.add(due);
             due = used.firstOpenAfter(due, schedule);
         }
-        boolean isComplete = due > now;
-        OptionalLong latest = isComplete ? OptionalLong.of(passed.get(passed.size() - 1)) : latestInTime(used);
+        boolean isComplete = due > until;
+        OptionalLong latest = isComplete ? OptionalLong.of(passed.get(passed.size() - 1)) : latestInTime(used, until);
         boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
         int missed = passed.size() - (starts || !isComplete ? 1 : 0);
         if (missed > 0) {
             reports.add(describeMissed(passed.subList(0, missed), isComplete)
                     + (restored ? ", unless the restored backup is too old to show that it ran" : ""));
         }
-        JobRecord counted = record.withNext(used.firstOpenAfter(now, schedule))
+        JobRecord counted = record.withNext(used.firstOpenAfter(until, schedule))
                 .withTallies(record.missed().plus(missed, now), record.interrupted());
         if (starts) {
             long start = latest.getAsLong();
             JobRecord running = counted.withUsed(start, start, schedule).withRun(start, RunResult.RUNNING, 0);
             return schedule instanceof JobSchedule.FixedDelay ? running.withNext(start) : running;
         }
-        return restored ? counted.withUsed(record.next(), now, schedule) : counted;
+        return restored ? counted.withUsed(record.next(), until, schedule) : counted;
     }
 
     /** Corrects the next due time after a change of the schedule, or after a primary whose clock was ahead. */
@@ -144,7 +212,7 @@ final class JobPlanner {
                     : now;
             next = Math.min(Math.max(next, first), record.next());
         } else if (record.missed().at() > now) {
-            next = latestInTime(record.used()).orElse(next); // That clock skipped it before its time.
+            next = latestInTime(record.used(), now).orElse(next); // That clock skipped it before its time.
         }
         return record.withNext(next)
                 .withTallies(
@@ -152,19 +220,19 @@ final class JobPlanner {
     }
 
     /** Returns the latest due time, if it may still start. Bisects, because a schedule only looks forward. */
-    private OptionalLong latestInTime(UsedTimes used) {
+    private OptionalLong latestInTime(UsedTimes used, long until) {
         long before = now - job.catchUp().toSeconds() - 1;
-        long notBefore = now;
+        long notBefore = until;
         while (notBefore - before > 1) {
             long middle = (before + notBefore) / 2;
-            if (schedule.after(middle) <= now) {
+            if (schedule.after(middle) <= until) {
                 before = middle;
             } else {
                 notBefore = middle;
             }
         }
         long latest = schedule.after(before);
-        return latest <= now && !used.contains(latest) ? OptionalLong.of(latest) : OptionalLong.empty();
+        return latest <= until && !used.contains(latest) ? OptionalLong.of(latest) : OptionalLong.empty();
     }
 
     private boolean isInTime(long due) {

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Value of the checkpoint of a job. {@code docs/guide/jobs.md} defines its JSON, which nodes and other clients read too.
+ * Value of the checkpoint of a job. {@code docs/reference/job-records.md} defines its JSON, which nodes and other
+ * clients read too. {@link RunHistory} adds the fields that only inform operators.
  *
  * @param next the due time that the job waits for. Each earlier one was started or counted as missed. During a run with
  *     a fixed delay it is the time of that run, because the next one is not known yet
@@ -81,6 +83,10 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
     }
 
     String toJson() {
+        return toJsonObject().toString();
+    }
+
+    JsonObject toJsonObject() {
         JsonObject json = new JsonObject();
         json.addProperty("next", next);
         json.addProperty("epoch", epoch);
@@ -105,18 +111,18 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
             ranges.add(ends);
         }
         json.add("used", ranges);
-        return json.toString();
+        return json;
     }
 
     /** Returns nothing if the text is not a record. Ignores unknown fields. */
     static Optional<JobRecord> parse(String text) {
-        try {
+        return ifValid(() -> {
             JsonObject json = JsonParser.parseString(text).getAsJsonObject();
             RunResult result = json.has("result")
                     ? RunResult.valueOf(json.get("result").getAsString().toUpperCase(Locale.ROOT))
                     : RunResult.NONE;
             require(json.has("next") && (result == RunResult.NONE || json.has("due")));
-            return Optional.of(new JobRecord(
+            return new JobRecord(
                     field(json, "next", MAX_TIME),
                     field(json, "epoch", MAX_NUMBER),
                     new LastRun(
@@ -126,10 +132,18 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
                             field(json, "failures", MAX_NUMBER)),
                     new Tally(field(json, "missed", MAX_NUMBER), field(json, "missedAt", MAX_TIME)),
                     new Tally(field(json, "interrupted", MAX_NUMBER), field(json, "interruptedAt", MAX_TIME)),
-                    json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE));
+                    json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE);
+        });
+    }
+
+    /** Returns what a reader of JSON returns; empty if it meets invalid input. */
+    static <T> Optional<T> ifValid(Supplier<T> reader) {
+        try {
+            return Optional.of(reader.get());
         } catch (JsonParseException
                 | IllegalArgumentException
                 | IllegalStateException
+                | IndexOutOfBoundsException
                 | UnsupportedOperationException
                 | ArithmeticException damaged) {
             return Optional.empty();
@@ -148,6 +162,14 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
             last = range.to();
         }
         return new UsedTimes(List.copyOf(ranges));
+    }
+
+    static long time(JsonObject json, String name) {
+        return field(json, name, MAX_TIME);
+    }
+
+    static long count(JsonObject json, String name) {
+        return field(json, name, MAX_NUMBER);
     }
 
     private static long field(JsonObject json, String name, long max) {

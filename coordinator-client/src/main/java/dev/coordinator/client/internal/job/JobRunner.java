@@ -6,15 +6,21 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
 import dev.coordinator.client.internal.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.RunHistory.PastRun;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Keeper of the record of one job in one instance. It never blocks, and is used by one thread at a time.
@@ -30,21 +36,42 @@ public final class JobRunner {
 
     private static final CompletableFuture<Void> NO_WRITE = CompletableFuture.completedFuture(null);
 
-    private final JobDefinition job;
     private final Time time;
     private final Consumer<String> warnings;
+    private JobDefinition job;
 
-    private CompletableFuture<Void> write = NO_WRITE;
-    private Optional<JobStep> pending = Optional.empty();
-    /** The record before the latest start. */
-    private String beforeStart = "";
+    private Optional<CompletableFuture<Void>> write = Optional.empty();
+    /** Warnings to log when the write is confirmed. */
+    private List<String> reports = List.of();
+    /** The start that the write contains. */
+    private Optional<RunStart> starting = Optional.empty();
 
-    private Optional<JobRecord> started = Optional.empty();
-    /** End of the started run. It is written again while the checkpoint still shows that start. */
-    private Optional<JobRecord> finished = Optional.empty();
+    private Optional<RunStart> started = Optional.empty();
+    private long startedNanos;
+    /** Write that ends or takes back the started run. It is sent again while the checkpoint still shows that start. */
+    private Optional<Function<Checkpoints, Map<String, String>>> ending = Optional.empty();
+
+    /** The checkpoints as last read. */
+    private Checkpoints known = Checkpoints.NONE;
 
     private Instant rejectedAt = Instant.MIN;
     private String rejection = "";
+
+    /**
+     * Start of a run.
+     *
+     * @param text of the record with this start
+     * @param earlier the history before this run
+     * @param undo the write that takes the start back
+     * @param isPaused whether a pause that forbids this start is known by now
+     */
+    private record RunStart(
+            JobRecord record,
+            String text,
+            PastRun run,
+            RunHistory earlier,
+            Map<String, String> undo,
+            BooleanSupplier isPaused) {}
 
     public JobRunner(JobDefinition job, Consumer<String> warnings, Time time) {
         this.job = job;
@@ -52,86 +79,192 @@ public final class JobRunner {
         this.warnings = text -> warnings.accept("Job " + job.name() + ": " + text + ".");
     }
 
-    /** Commits the start of a run that is due, or another change of the record. The future never fails. */
+    /**
+     * Changes the schedule or the options of the job. Call it between two runs.
+     *
+     * @throws IllegalArgumentException if the name differs
+     */
+    public void redefine(JobDefinition changed) {
+        if (!changed.name().equals(job.name())) {
+            throw new IllegalArgumentException("the job " + job.name() + " can't become " + changed.name());
+        }
+        job = changed;
+    }
+
+    /** Commits the start of a run that is due or requested, or another change of the record. The future never fails. */
     public CompletableFuture<?> advance(Membership membership, Epoch epoch) {
         Instant now = time.instant();
         if (!now.isBefore(rejectedAt) && now.isBefore(rejectedAt.plus(RETRY_DELAY))) {
             return NO_WRITE;
         }
-        Checkpoints checkpoints;
-        try {
-            checkpoints = membership.checkpoints(epoch);
-        } catch (CheckpointException notPrimary) {
+        Optional<Checkpoints> current = read(membership, epoch);
+        if (current.isEmpty()) {
             return NO_WRITE;
         }
-        Optional<String> stored = checkpoints.get(job.checkpoint());
-        pending = finished.filter(end -> stored.equals(started.map(JobRecord::toJson)))
-                .map(end -> new JobStep(end, List.of()))
-                .or(() -> JobPlanner.plan(job, stored, checkpoints.mayBeOld(), epoch.number(), now.getEpochSecond()));
-        beforeStart = stored.orElse("");
-        return pending.isEmpty()
+        boolean hasChanged = !current.get().equals(known);
+        known = current.get();
+        Optional<String> stored = known.get(job.checkpoint());
+        if (ending.isPresent() && stored.equals(started.map(RunStart::text))) {
+            return commit(membership, epoch, ending.get().apply(known));
+        }
+        PendingRequests requests = PendingRequests.of(known, job.name());
+        Optional<JobStep> step =
+                JobPlanner.plan(job, stored, requests, known.mayBeOld(), epoch.number(), now.getEpochSecond());
+        if (step.isPresent()) {
+            return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
+        }
+        return hasChanged ? shrinkHistory(membership, epoch, stored.orElseThrow()) : NO_WRITE;
+    }
+
+    private CompletableFuture<?> commitStep(Membership membership, Epoch epoch, JobStep step, String before, long now) {
+        JobRecord record = step.record();
+        RunHistory earlier = RunHistory.parse(before).withoutOpenRun();
+        Map<String, String> values = new HashMap<>();
+        Map<String, String> undo = new HashMap<>(Map.of(job.checkpoint(), before));
+        for (String request : step.followed()) {
+            values.put(request + job.name(), "");
+            undo.put(request + job.name(), known.get(request + job.name()).orElseThrow());
+        }
+        if (record.run().result() == RunResult.RUNNING) {
+            PastRun run =
+                    PastRun.open(record.run().due(), now, membership.member().instanceId(), step.isRequested());
+            String text = text(record, earlier.with(run, now), known);
+            boolean mayRunInPause = step.followed().contains(PendingRequests.RUN);
+            BooleanSupplier isPaused = () -> !mayRunInPause
+                    && PendingRequests.of(read(membership, epoch).orElse(known), job.name())
+                            .paused();
+            starting = Optional.of(new RunStart(record, text, run, earlier, undo, isPaused));
+            values.put(job.checkpoint(), text);
+        } else {
+            values.put(job.checkpoint(), text(record, earlier, known));
+        }
+        reports = step.reports();
+        return commit(membership, epoch, values);
+    }
+
+    /** Gives back room that new jobs or other checkpoints need, without waiting for the next run. */
+    private CompletableFuture<?> shrinkHistory(Membership membership, Epoch epoch, String stored) {
+        RunHistory history = RunHistory.parse(stored);
+        String text = text(JobRecord.parse(stored).orElseThrow(), history, known);
+        return RunHistory.parse(text).equals(history)
                 ? NO_WRITE
-                : commit(membership, epoch, pending.get().record().toJson());
+                : commit(membership, epoch, Map.of(job.checkpoint(), text));
     }
 
     /** Commits the end of the run. The future never fails. */
     public CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded) {
-        JobRecord end = JobPlanner.finish(
-                job, started.orElseThrow(), succeeded, time.instant().getEpochSecond());
-        finished = Optional.of(end);
-        return commit(membership, epoch, end.toJson());
+        return finish(membership, epoch, succeeded, OptionalInt.empty());
     }
 
     /** Commits the end of a run of a program, which has succeeded if its status is 0. The future never fails. */
     public CompletableFuture<?> finish(Membership membership, Epoch epoch, int exitStatus) {
-        return finish(membership, epoch, exitStatus == 0);
+        return finish(membership, epoch, exitStatus == 0, OptionalInt.of(exitStatus));
+    }
+
+    private CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded, OptionalInt status) {
+        JobRecord end = JobPlanner.finish(
+                job, started.orElseThrow().record(), succeeded, time.instant().getEpochSecond());
+        RunHistory history = historyAfterRun(end.run().result(), status);
+        ending = Optional.of(pool -> Map.of(job.checkpoint(), text(end, history, pool)));
+        return commit(
+                membership, epoch, ending.get().apply(read(membership, epoch).orElse(known)));
+    }
+
+    /**
+     * Commits the duration and the exit status of a program that was cut off. The next primary reports or repeats the run,
+     * as without this call. The future never fails.
+     */
+    public CompletableFuture<?> interrupt(Membership membership, Epoch epoch, int exitStatus) {
+        RunHistory history = historyAfterRun(RunResult.INTERRUPTED, OptionalInt.of(exitStatus));
+        String text = text(
+                started.orElseThrow().record(), history, read(membership, epoch).orElse(known));
+        return commit(membership, epoch, Map.of(job.checkpoint(), text));
     }
 
     /** Takes back the start of a run that has not begun, so that the next primary starts it. The future never fails. */
     public CompletableFuture<?> cancel(Membership membership, Epoch epoch) {
-        return commit(membership, epoch, beforeStart);
+        return commit(membership, epoch, started.orElseThrow().undo());
+    }
+
+    /** Deletes the record and the requests of a job that no longer exists. The future never fails. */
+    public CompletableFuture<?> remove(Membership membership, Epoch epoch) {
+        Map<String, String> values = new HashMap<>();
+        for (String prefix :
+                List.of(JobDefinition.RECORD, PendingRequests.RUN, PendingRequests.PAUSE, PendingRequests.RESUME)) {
+            values.put(prefix + job.name(), "");
+        }
+        return commit(membership, epoch, values);
     }
 
     /** Reports the outcome of the write that has ended. Returns the due time if it has confirmed a start. */
     public Optional<Instant> settle() {
-        CompletableFuture<Void> ended = write;
-        Optional<JobStep> step = pending;
-        write = NO_WRITE;
-        pending = Optional.empty();
+        boolean hasWritten = write.isPresent();
+        CompletableFuture<Void> ended = write.orElse(NO_WRITE);
+        List<String> confirmed = reports;
+        Optional<RunStart> start = starting;
+        write = Optional.empty();
+        reports = List.of();
+        starting = Optional.empty();
         try {
             ended.join();
         } catch (CompletionException e) {
             reportFailure(e.getCause() instanceof CheckpointException failure ? failure : e);
             return Optional.empty();
         }
-        step.ifPresent(confirmed -> {
+        if (hasWritten) {
             rejection = "";
-            confirmed.reports().forEach(warnings);
-        });
-        Optional<JobRecord> start =
-                step.map(JobStep::record).filter(record -> record.run().result() == RunResult.RUNNING);
+        }
         if (start.isPresent()) {
             started = start;
-            finished = Optional.empty();
+            startedNanos = time.nanoTime();
+            ending = Optional.empty();
+            // The confirmation has brought every earlier change, so no start overtakes a pause that was committed
+            // first.
+            if (start.get().isPaused().getAsBoolean()) {
+                ending = Optional.of(pool -> start.get().undo());
+                return Optional.empty();
+            }
         }
-        return start.map(record -> Instant.ofEpochSecond(record.run().due()));
+        confirmed.forEach(warnings);
+        return start.map(run -> Instant.ofEpochSecond(run.run().due()));
     }
 
-    private CompletableFuture<?> commit(Membership membership, Epoch epoch, String value) {
+    private RunHistory historyAfterRun(RunResult result, OptionalInt status) {
+        RunStart start = started.orElseThrow();
+        PastRun run = start.run()
+                .ended(result, OptionalLong.of(time.since(startedNanos).toMillis()), status);
+        return start.earlier().with(run, time.instant().getEpochSecond());
+    }
+
+    private String text(JobRecord record, RunHistory history, Checkpoints pool) {
+        return history.addTo(record, job.checkpoint(), pool, time.instant().getEpochSecond());
+    }
+
+    private static Optional<Checkpoints> read(Membership membership, Epoch epoch) {
         try {
-            write = membership.writeCheckpointsAsync(epoch, Map.of(job.checkpoint(), value));
-        } catch (CheckpointException e) {
-            write = CompletableFuture.failedFuture(e);
+            return Optional.of(membership.checkpoints(epoch));
+        } catch (CheckpointException notPrimary) {
+            return Optional.empty();
         }
-        return write.exceptionally(reportedLater -> null);
+    }
+
+    private CompletableFuture<?> commit(Membership membership, Epoch epoch, Map<String, String> values) {
+        CompletableFuture<Void> sent;
+        try {
+            sent = membership.writeCheckpointsAsync(epoch, values);
+        } catch (CheckpointException e) {
+            sent = CompletableFuture.failedFuture(e);
+        }
+        write = Optional.of(sent);
+        return sent.exceptionally(reportedLater -> null);
     }
 
     private void reportFailure(RuntimeException failure) {
-        if (failure instanceof CheckpointException known
-                && (known.reason() == CheckpointException.Reason.NOT_PRIMARY
-                        || known.reason() == CheckpointException.Reason.OUTCOME_UNKNOWN)) {
+        if (failure instanceof CheckpointException cause
+                && (cause.reason() == CheckpointException.Reason.NOT_PRIMARY
+                        || cause.reason() == CheckpointException.Reason.OUTCOME_UNKNOWN)) {
             warnings.accept(
-                    "its record was not confirmed, and this primary or the next one continues: " + known.getMessage());
+                    "its record was not confirmed, and this primary or the next one continues: " + cause.getMessage());
             return;
         }
         rejectedAt = time.instant();

@@ -34,6 +34,17 @@ record UsedTimes(List<TimeRange> ranges) {
         return due;
     }
 
+    /** Returns this second, or the first later one that is not used. */
+    long firstUnusedFrom(long time) {
+        long unused = time;
+        for (TimeRange range : ranges) {
+            if (range.from <= unused && unused <= range.to) {
+                unused = range.to + 1;
+            }
+        }
+        return unused;
+    }
+
     /** Adds a range. Ranges without a due time between them become one. */
     UsedTimes with(long from, long to, JobSchedule schedule) {
         List<TimeRange> all = new ArrayList<>(ranges);

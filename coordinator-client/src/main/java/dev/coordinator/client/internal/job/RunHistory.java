@@ -1,0 +1,173 @@
+package dev.coordinator.client.internal.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.coordinator.client.Checkpoints;
+import dev.coordinator.client.internal.job.JobRecord.RunResult;
+import dev.coordinator.client.internal.job.JobRecord.Tally;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * The part of a job's record that only informs operators: its last runs, and its failed runs. No decision depends on it,
+ * so it uses only room that the pool can spare, and shrinks when the pool fills up.
+ *
+ * @param runs newest first
+ */
+record RunHistory(List<PastRun> runs, Tally failed) {
+
+    static final RunHistory NONE = new RunHistory(List.of(), new Tally(0, 0));
+
+    private static final int MAX_RUNS = 10;
+    private static final int MAX_RECORD_BYTES = 1024;
+
+    /** Lists of runs fill the 4096 bytes of a pool up to here. The rest is for other checkpoints to grow into. */
+    private static final int POOL_BYTES_FOR_RUNS = 3072;
+
+    /** The same for the counts of failed runs, which are small and more important. */
+    private static final int POOL_BYTES_FOR_COUNTS = 3840;
+
+    private static final long KEEP_FAILED_SECONDS = Duration.ofDays(1).toSeconds();
+
+    /** @param requested whether an operator has requested it */
+    record PastRun(
+            long due,
+            long started,
+            String instance,
+            boolean requested,
+            RunResult result,
+            OptionalLong millis,
+            OptionalInt exitStatus) {
+
+        static PastRun open(long due, long now, String instance, boolean requested) {
+            return new PastRun(
+                    due, now, instance, requested, RunResult.RUNNING, OptionalLong.empty(), OptionalInt.empty());
+        }
+
+        PastRun ended(RunResult how, OptionalLong duration, OptionalInt status) {
+            return new PastRun(due, started, instance, requested, how, duration, status);
+        }
+
+        JsonArray toJson() {
+            JsonArray fields = new JsonArray();
+            fields.add(due);
+            fields.add(started);
+            fields.add(instance);
+            fields.add(requested ? 1 : 0);
+            fields.add(result.name().toLowerCase(Locale.ROOT));
+            millis.ifPresent(fields::add);
+            exitStatus.ifPresent(fields::add);
+            return fields;
+        }
+
+        static PastRun parse(JsonArray fields) {
+            return new PastRun(
+                    fields.get(0).getAsLong(),
+                    fields.get(1).getAsLong(),
+                    fields.get(2).getAsString(),
+                    fields.get(3).getAsInt() == 1,
+                    RunResult.valueOf(fields.get(4).getAsString().toUpperCase(Locale.ROOT)),
+                    fields.size() > 5 ? OptionalLong.of(fields.get(5).getAsLong()) : OptionalLong.empty(),
+                    fields.size() > 6 ? OptionalInt.of(fields.get(6).getAsInt()) : OptionalInt.empty());
+        }
+    }
+
+    /** Returns the history in a record; an empty one if it is damaged. */
+    static RunHistory parse(String record) {
+        return JobRecord.ifValid(() -> {
+                    JsonObject json = JsonParser.parseString(record).getAsJsonObject();
+                    JsonArray runs = json.has("runs") ? json.get("runs").getAsJsonArray() : new JsonArray();
+                    return new RunHistory(
+                            runs.asList().stream()
+                                    .map(run -> PastRun.parse(run.getAsJsonArray()))
+                                    .toList(),
+                            new Tally(JobRecord.count(json, "failed"), JobRecord.time(json, "failedAt")));
+                })
+                .orElse(NONE);
+    }
+
+    /** Returns the history for a primary that runs nothing at the moment: a run that is still open was interrupted. */
+    RunHistory withoutOpenRun() {
+        return new RunHistory(
+                runs.stream()
+                        .map(run -> run.result == RunResult.RUNNING
+                                ? run.ended(RunResult.INTERRUPTED, run.millis, run.exitStatus)
+                                : run)
+                        .toList(),
+                failed);
+    }
+
+    /** Adds the latest run, which starts or has ended. */
+    RunHistory with(PastRun latest, long now) {
+        List<PastRun> all = new ArrayList<>(runs);
+        all.add(0, latest);
+        return new RunHistory(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
+    }
+
+    /**
+     * Returns the text of the record with as much of this history as fits. The jobs of a pool get equal shares, so one
+     * that runs often doesn't displace the others.
+     */
+    String addTo(JobRecord record, String checkpoint, Checkpoints pool, long now) {
+        long others = checkpoint.length();
+        long ofApplication = 0;
+        int jobs = 1;
+        for (Map.Entry<String, String> each : pool.values().entrySet()) {
+            if (!each.getKey().equals(checkpoint)) {
+                long size = bytes(each.getKey()) + bytes(each.getValue());
+                boolean isRecord = each.getKey().startsWith(JobDefinition.RECORD);
+                others += size;
+                ofApplication += isRecord ? 0 : size;
+                jobs += isRecord ? 1 : 0;
+            }
+        }
+        long share = (POOL_BYTES_FOR_RUNS - ofApplication) / jobs - checkpoint.length();
+        long room = Math.min(MAX_RECORD_BYTES, Math.min(share, POOL_BYTES_FOR_RUNS - others));
+        for (List<PastRun> kept = new ArrayList<>(runs); !kept.isEmpty(); kept.remove(leastUseful(kept, now))) {
+            String text = toJson(record, kept);
+            if (kept.size() <= MAX_RUNS && bytes(text) <= room) {
+                return text;
+            }
+        }
+        String withCount = toJson(record, List.of());
+        return others + bytes(withCount) <= POOL_BYTES_FOR_COUNTS ? withCount : record.toJson();
+    }
+
+    /** Returns the index of the oldest run, but spares the latest failure for a day while any other old run is left. */
+    private static int leastUseful(List<PastRun> runs, long now) {
+        int oldest = runs.size() - 1;
+        Optional<PastRun> failure =
+                runs.stream().filter(run -> run.result == RunResult.FAILED).findFirst();
+        boolean isSpared = failure.filter(run -> runs.indexOf(run) == oldest)
+                .filter(run -> now - run.started - run.millis.orElse(0) / 1000 < KEEP_FAILED_SECONDS)
+                .isPresent();
+        return isSpared && oldest > 1 ? oldest - 1 : oldest;
+    }
+
+    private String toJson(JobRecord record, List<PastRun> kept) {
+        JsonObject json = record.toJsonObject();
+        if (failed.count() > 0) {
+            json.addProperty("failed", failed.count());
+            json.addProperty("failedAt", failed.at());
+        }
+        if (!kept.isEmpty()) {
+            JsonArray list = new JsonArray();
+            kept.forEach(run -> list.add(run.toJson()));
+            json.add("runs", list);
+        }
+        return json.toString();
+    }
+
+    private static long bytes(String text) {
+        return text.getBytes(UTF_8).length;
+    }
+}
