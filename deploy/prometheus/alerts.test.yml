@@ -487,6 +487,28 @@ tests:
           - {labels: '{alertname="CoordinatorJobsOverdue"}', value: 1}
           - {labels: '{alertname="CoordinatorJobRunsNotDone", kind="interrupted"}', value: 1}
 
+  # The alert for a failed run continues when a later run succeeds. A difference during a deployment causes none.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_job_needs_attention{job="coordinator", instance="n1", pool="nightly", job_name="backup", kind="failed"}'
+        values: '1x2 stale'
+      - series: 'coordinator_job_needs_attention{job="coordinator", instance="n1", pool="nightly", job_name="backup", kind="failed_recently"}'
+        values: '_x3 1x40'
+      - series: 'coordinator_job_needs_attention{job="coordinator", instance="n1", pool="nightly", job_name="backup", kind="differs"}'
+        values: '1x20 stale'
+      - series: 'coordinator_job_needs_attention{job="coordinator", instance="n1", pool="nightly", job_name="cleanup", kind="not_run"}'
+        values: '1x40'
+    promql_expr_test:
+      - expr: count by (alertname, job_name) (ALERTS{alertstate="firing", job_name!=""})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorJobFailed", job_name="backup"}', value: 1}
+      - expr: count by (alertname, job_name) (ALERTS{alertstate="firing", job_name!=""})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorJobFailed", job_name="backup"}', value: 1}
+          - {labels: '{alertname="CoordinatorJobMisconfigured", job_name="cleanup"}', value: 1}
+
   # Crashes that agents report count as lost primaries; orderly leaves don't.
   - interval: 1m
     input_series:

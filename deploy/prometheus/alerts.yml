@@ -140,6 +140,26 @@ groups:
             The work of a due run may be missing or incomplete. coordctl doctor names the jobs, and the logs of their instances name
             the runs. See docs/guide/jobs.md#findings.
 
+      - alert: CoordinatorJobFailed
+        expr: max by (job, pool, job_name) (coordinator_job_needs_attention{kind=~"failed|failed_recently"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: a run of the job {{ $labels.job_name }} in {{ $labels.pool }} has failed"
+          description: >-
+            coordctl jobs show POOL JOB lists the runs with instance and exit status. The alert lasts for a day, even if a later
+            run succeeds. See docs/guide/jobs.md#findings.
+
+      - alert: CoordinatorJobMisconfigured
+        expr: max by (job, pool, job_name, kind) (coordinator_job_needs_attention{kind=~"not_run|differs|pause_ignored"}) > 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.pool }} {{ $labels.job_name }} has the finding {{ $labels.kind }}"
+          description: >-
+            No primary runs the job, its instances differ in schedule, time zone or file, or one of them ignores its pause. That is
+            normal during a rolling deployment. coordctl pool POOL names the instances. See docs/guide/jobs.md#findings.
+
       - alert: CoordinatorPrimariesLost
         expr: >-
           sum by (job) (increase(coordinator_pool_changes_total{kind="vacated",cause=~"expired|process_died"}[10m]))

@@ -179,7 +179,13 @@ final class CheckpointProcessor {
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
         Trigger trigger = Trigger.requestedBy(new Requester(update.requester().name(), names), ChangeCause.REQUESTED);
-        pool.recordChange(context, ChangeKind.CHECKPOINTS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
+        // The change names the primary that must act on it, so that the node of that instance can nudge it.
+        boolean isForPrimary = context.usesRules(RulesVersion.V4)
+                && List.copyOf(update.values().keySet()).stream().anyMatch(PoolJobs::isRequest);
+        Optional<InstanceId> to = pool.held()
+                .filter(held -> isForPrimary)
+                .map(held -> held.grant().primary());
+        pool.recordChange(context, ChangeKind.CHECKPOINTS_CHANGED, trigger, Optional.empty(), to, 0);
     }
 
     private static String listed(String verb, List<String> names) {

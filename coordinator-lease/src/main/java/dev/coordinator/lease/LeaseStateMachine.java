@@ -178,13 +178,22 @@ public final class LeaseStateMachine {
         return pools.find(name).map(pool -> CheckpointsView.of(pool.checkpoints(), idAllocator));
     }
 
-    /** Lists up to {@code max} pools that have checkpoints, in order of name, starting after {@code after}. */
-    public List<PoolView> listWithCheckpoints(Optional<PoolName> after, int max) {
+    /** Lists pools that have scheduled jobs, in order of name, starting after {@code after}. Stops at either limit. */
+    public PoolJobs.JobPoolsPage listWithJobs(String prefix, Optional<PoolName> after, int maxExamined, int maxFound) {
         List<PoolView> views = new ArrayList<>();
-        for (Iterator<Pool> rest = pools.withCheckpoints(after).iterator(); rest.hasNext() && views.size() < max; ) {
-            views.add(PoolView.of(rest.next(), time));
+        int examined = 0;
+        for (Pool pool : pools.from(prefix, after).values()) {
+            if (!pool.name().value().startsWith(prefix)) {
+                break;
+            }
+            if (PoolJobs.hasJobs(pool)) {
+                views.add(PoolView.of(pool, time));
+            }
+            if (++examined == maxExamined || views.size() == maxFound) {
+                return new PoolJobs.JobPoolsPage(views, Optional.of(pool.name()));
+            }
         }
-        return views;
+        return new PoolJobs.JobPoolsPage(views, Optional.empty());
     }
 
     /** Size of all checkpoints, as it counts towards {@link ClusterLimits#checkpointBytes}. */

@@ -26,6 +26,7 @@ import java.util.SortedMap;
  * @param idle whether all instances have left in order, so that none wants the lease
  * @param crashLoopSinceWallMillis since then, the primary has failed 5 times or restarted 15 times; 0 if it never has
  * @param ownSettings the settings that an operator has set
+ * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
  */
 public record PoolView(
         PoolName name,
@@ -51,7 +52,8 @@ public record PoolView(
         long crashLoopSinceWallMillis,
         SettingsOverrides ownSettings,
         TimingSource timingSource,
-        PoolCheckpoints checkpoints) {
+        PoolCheckpoints checkpoints,
+        List<PoolJobs.LabelledInstance> jobInstances) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -98,7 +100,8 @@ public record PoolView(
                 pool.crashLoopSinceWallMillis(),
                 pool.settingsOverrides(),
                 TimingSource.of(pool),
-                pool.checkpoints());
+                pool.checkpoints(),
+                PoolJobs.instances(pool));
     }
 
     /** Origin of the interval, the TTL and the safety margin of a pool. */

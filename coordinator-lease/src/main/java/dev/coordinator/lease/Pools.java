@@ -28,7 +28,6 @@ final class Pools {
     /** Names that contain a dot, each written backwards, so that names with the same end are neighbours. */
     private final TreeSet<String> dottedBackwards = new TreeSet<>();
 
-    private final TreeMap<String, Pool> withCheckpoints = new TreeMap<>();
     private final DeadlineQueue due = new DeadlineQueue();
     private final ClusterLimits clusterLimits;
     private final ClusterTime quietUntil;
@@ -63,28 +62,17 @@ final class Pools {
 
     void setCheckpoints(Pool pool, PoolCheckpoints checkpoints) {
         checkpointBytes -= PoolCheckpoints.storedBytes(pool.checkpoints().values());
-        withCheckpoints.remove(pool.name().value());
         pool.setCheckpoints(checkpoints);
         countCheckpoints(pool);
     }
 
     private void countCheckpoints(Pool pool) {
-        if (!pool.checkpoints().values().isEmpty()) {
-            checkpointBytes += PoolCheckpoints.storedBytes(pool.checkpoints().values());
-            withCheckpoints.put(pool.name().value(), pool);
-        }
+        checkpointBytes += PoolCheckpoints.storedBytes(pool.checkpoints().values());
     }
 
     /** Size of all checkpoints, as it counts towards the limit of the cluster. */
     long checkpointBytes() {
         return checkpointBytes;
-    }
-
-    /** Pools that have checkpoints, in order of name, after {@code last}. */
-    Collection<Pool> withCheckpoints(Optional<PoolName> last) {
-        return withCheckpoints
-                .tailMap(last.map(PoolName::value).orElse(""), false)
-                .values();
     }
 
     private void add(Pool pool) {

@@ -25,7 +25,7 @@ public enum RulesVersion {
      * A process that has died is a loss of its instance, and no orderly leave. If an unelectable primary releases its
      * lease or lets it expire, the history keeps the reason that it has reported. A primary that checks in until its
      * drain reaches the deadline has missed no check-in. After a restore, checkpoints may still be old when an operator
-     * has corrected one.
+     * has corrected one. The change for an operator's request for a job names the primary.
      */
     V4(4);
 

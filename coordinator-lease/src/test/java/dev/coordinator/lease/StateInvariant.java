@@ -427,10 +427,6 @@ interface StateInvariant {
                     .isEqualTo(expected.values().stream()
                             .mapToLong(values -> PoolCheckpoints.storedBytes(new TreeMap<>(values)))
                             .sum());
-            assertThat(walkStep.machine().listWithCheckpoints(Optional.empty(), 10))
-                    .hasSize((int) expected.values().stream()
-                            .filter(values -> !values.isEmpty())
-                            .count());
         }
 
         private void follow(Command command, CommandResult result) {

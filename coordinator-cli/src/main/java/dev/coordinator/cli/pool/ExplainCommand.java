@@ -60,11 +60,7 @@ public final class ExplainCommand extends CliCommand {
             context.print("");
             context.print(new Columns<ForetoldChange>()
                     .add("IN", each -> DurationText.atMost(each.getInMs()))
-                    .add(
-                            "WHAT",
-                            each -> new Cell(
-                                    PoolText.describe(each.getChange()),
-                                    Style.of(each.getChange().getSeverity())))
+                    .add("WHAT", each -> new Cell(PoolText.describe(each.getChange()), Style.of(each.getChange())))
                     .of(response.getCourseList())
                     .lines(context.layout()));
         }

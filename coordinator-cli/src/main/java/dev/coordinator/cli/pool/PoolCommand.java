@@ -3,17 +3,14 @@ package dev.coordinator.cli.pool;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.job.JobText;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
-import dev.coordinator.v1.Job;
-import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Primary;
@@ -61,34 +58,11 @@ public final class PoolCommand extends CliCommand {
                 new ArrayList<>(describe(response.getPool(), context.zone()).lines(context.layout()));
         if (response.getPool().getJobsCount() > 0) {
             lines.add("");
-            lines.addAll(jobs(response.getPool(), context.zone()).lines(context.layout()));
+            lines.addAll(JobText.ofPool(response.getPool().getJobsList(), context.zone())
+                    .lines(context.layout()));
         }
         context.printResult(response, lines);
         return 0;
-    }
-
-    private static Table jobs(Pool pool, ZoneId zone) {
-        return new Table.Columns<Job>()
-                .add("JOB", Job::getName)
-                .add("LAST RUN", job -> job.hasLastRun() ? Formats.timestamp(job.getLastRun(), zone) : "")
-                .add("RESULT", job -> new Cell(Formats.fromEnum(job.getResult()), style(job.getResult())))
-                .add("NEXT RUN", job -> nextRun(job, zone))
-                .add("MISSED", Job::getMissed)
-                .add("INTERRUPTED", Job::getInterrupted)
-                .of(pool.getJobsList());
-    }
-
-    private static Style style(JobResult result) {
-        return switch (result) {
-            case JOB_RESULT_OK -> Style.GOOD;
-            case JOB_RESULT_FAILED, JOB_RESULT_INTERRUPTED, JOB_RESULT_UNREADABLE -> Style.WARNING;
-            case JOB_RESULT_NONE, JOB_RESULT_RUNNING, JOB_RESULT_UNSPECIFIED, UNRECOGNIZED -> Style.PLAIN;
-        };
-    }
-
-    private static Cell nextRun(Job job, ZoneId zone) {
-        String time = job.hasNextRun() ? Formats.timestamp(job.getNextRun(), zone) : "";
-        return job.getOverdue() ? new Cell(time + " (overdue)", Style.BAD) : Cell.of(time);
     }
 
     private static KeyValueList describe(Pool pool, ZoneId zone) {

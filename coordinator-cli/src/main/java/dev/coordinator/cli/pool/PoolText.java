@@ -173,9 +173,7 @@ public final class PoolText {
     /** Time and description of a change: one line, more if the terminal is narrow. */
     public static List<String> changeLines(Change change, TextLayout layout, ZoneId zone) {
         return layout.hanging(
-                Formats.timestamp(change.getTime(), zone) + "  ",
-                SanitizedText.of(describe(change)),
-                Style.of(change.getSeverity()));
+                Formats.timestamp(change.getTime(), zone) + "  ", SanitizedText.of(describe(change)), Style.of(change));
     }
 
     /** A change with the ranking below it: for grants, or with {@code everyRanking} for each change that has one. */

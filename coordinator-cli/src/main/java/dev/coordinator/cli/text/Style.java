@@ -1,5 +1,6 @@
 package dev.coordinator.cli.text;
 
+import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Severity;
 
 /** Styles of text on a terminal, by meaning. */
@@ -24,6 +25,15 @@ public enum Style {
             case SEVERITY_PROBLEM -> BAD;
             case SEVERITY_INFO, SEVERITY_UNSPECIFIED, UNRECOGNIZED -> PLAIN;
         };
+    }
+
+    /** The style of a change. A planned handover is no alarm, and the end of an outage is no success. */
+    public static Style of(Change change) {
+        Style style = of(change.getSeverity());
+        if (style == GOOD) {
+            return change.getOutageMs() > 0 ? WARNING : GOOD;
+        }
+        return change.getPlanned() ? PLAIN : style;
     }
 
     String on(String text) {

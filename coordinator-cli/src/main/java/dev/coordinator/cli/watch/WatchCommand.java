@@ -128,7 +128,7 @@ public final class WatchCommand extends CliCommand {
                     Formats.timestamp(change.getTime(), zone),
                     change.getPool(),
                     Formats.fromEnum(change.getKind()),
-                    Style.of(change.getSeverity()),
+                    Style.of(change),
                     PoolText.describe(change));
         }
 

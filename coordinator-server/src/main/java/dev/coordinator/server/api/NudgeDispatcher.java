@@ -58,6 +58,7 @@ final class NudgeDispatcher {
                 case EVICTED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_DEPOSED);
                 case POOL_DELETED -> nudge(logIndex, change, change.from(), NudgeReason.NUDGE_REASON_DEPOSED);
                 case SEAT_TAKEN -> nudgePreviousRun(change);
+                case CHECKPOINTS_CHANGED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_JOB_REQUEST);
                 case GRANTED,
                         DUAL_CLAIM,
                         POOL_CREATED,
@@ -71,8 +72,7 @@ final class NudgeDispatcher {
                         QUIETED,
                         SWITCHOVER_SCHEDULED,
                         SWITCHOVER_BEGUN,
-                        SWITCHOVER_DROPPED,
-                        CHECKPOINTS_CHANGED -> {}
+                        SWITCHOVER_DROPPED -> {}
             }
         }
     }

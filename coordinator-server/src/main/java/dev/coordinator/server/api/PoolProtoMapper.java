@@ -57,7 +57,8 @@ final class PoolProtoMapper {
                 .setPaused(view.pause().isPresent())
                 .addAllFindings(
                         PoolFindings.of(view, required.contains(view.name().value()), nowMillis));
-        JobStatus.allOf(view, nowMillis).forEach(status -> pool.addJobs(status.job()));
+        JobStatus.allOf(view, nowMillis)
+                .forEach(status -> pool.addJobs(status.job().toBuilder().clearRuns()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
@@ -230,6 +231,8 @@ final class PoolProtoMapper {
                 .setActor(change.trigger().requester().name())
                 .setComment(change.trigger().requester().comment())
                 .setMissedCheckIns(change.trigger().missedCheckIns())
+                .setPlanned(change.isPlanned())
+                .setOutageMs(change.outageMillis())
                 .setText(ChangeText.of(change))
                 .setSeverity(ChangeText.severity(change.kind()));
         if (change.scheduledWallMillis() != 0) {

@@ -68,7 +68,7 @@ record MetricFactory(PrometheusRegistry registry) {
         register(name, help, List.of(label), points);
     }
 
-    private void register(String name, String help, List<String> labels, Supplier<Stream<Point>> points) {
+    void register(String name, String help, List<String> labels, Supplier<Stream<Point>> points) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)

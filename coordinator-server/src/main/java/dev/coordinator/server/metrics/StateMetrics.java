@@ -17,6 +17,10 @@ public final class StateMetrics {
 
     private static final double MILLIS_PER_SECOND = 1000;
 
+    /** Users' alerts on coordinator_job_findings expect these kinds and no others. */
+    private static final List<String> COUNTED_JOB_FINDINGS =
+            List.of("overdue", "interrupted", "missed", "failed", "unreadable");
+
     private final Gauge pools;
     private final Gauge instances;
     private final Gauge paused;
@@ -28,6 +32,7 @@ public final class StateMetrics {
     private final Gauge checkpointBytes;
     private final Gauge jobFindings;
     private final PoolMetrics pool;
+    private volatile JobFindingCount jobs = new JobFindingCount();
 
     StateMetrics(MetricFactory metrics) {
         pools = metrics.settableGauge(
@@ -55,6 +60,17 @@ public final class StateMetrics {
                 "coordinator_job_findings",
                 "Scheduled jobs that need attention: overdue, interrupted, missed, failed or unreadable.",
                 "kind");
+        // Prometheus itself uses the label "job".
+        metrics.register(
+                "coordinator_job_needs_attention",
+                "1 while that scheduled job has a finding of that kind. At most " + JobFindingCount.MAX_SERIES
+                        + " series.",
+                List.of("pool", "job_name", "kind"),
+                () -> jobs.series().stream());
+        metrics.gauge(
+                "coordinator_job_findings_left_out",
+                "Findings about jobs that have no series in coordinator_job_needs_attention, because of its limit.",
+                () -> jobs.leftOut());
         checkpointBytes = metrics.settableGauge(
                 "coordinator_checkpoint_bytes",
                 "Size of the checkpoints of all pools, as it counts towards the limit of the cluster.");
@@ -93,9 +109,10 @@ public final class StateMetrics {
         withoutPrimary.set(stateStatistics.poolsWithoutPrimary());
     }
 
-    /** Sets the number of jobs with one kind of finding. */
-    public void updateJobs(Enum<?> kind, int jobs) {
-        jobFindings.labelValues(CheckInMetrics.label(kind)).set(jobs);
+    /** Sets the findings about jobs. */
+    public void updateJobs(JobFindingCount count) {
+        jobs = count;
+        COUNTED_JOB_FINDINGS.forEach(kind -> jobFindings.labelValues(kind).set(count.ofKind(kind)));
     }
 
     /** Sets the size of all checkpoints. */

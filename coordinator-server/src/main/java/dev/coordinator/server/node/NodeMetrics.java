@@ -8,11 +8,13 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.server.api.JobScan;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.server.config.RequiredPoolCount;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.metrics.CheckInMetrics;
+import dev.coordinator.server.metrics.JobFindingCount;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
 import dev.coordinator.server.replication.CommandSubmitter;
@@ -22,12 +24,11 @@ import dev.coordinator.server.replication.LogMetrics;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -191,7 +192,23 @@ final class NodeMetrics implements LogMetrics {
     }
 
     private void read(StateReader stateReader, Runnable then) {
-        new PoolCount(stateReader, () -> new JobCount(stateReader, then).from(Optional.empty())).from(Optional.empty());
+        new PoolCount(stateReader, () -> countJobs(stateReader, then)).from(Optional.empty());
+    }
+
+    private void countJobs(StateReader stateReader, Runnable then) {
+        JobFindingCount count = new JobFindingCount();
+        Predicate<PoolView> visitor = pool -> {
+            for (JobStatus status : JobStatus.allOf(pool, time.millis())) {
+                status.troubles().keySet().forEach(kind -> count.add(pool.name(), status.name(), kind));
+            }
+            JobStatus.hostDifference(pool).ifPresent(text -> count.add(pool.name(), "", JobTrouble.DIFFERS));
+            return true;
+        };
+        Runnable done = () -> {
+            metricsRegistry.state().updateJobs(count);
+            then.run();
+        };
+        new JobScan(stateReader, "", visitor, done, failure -> then.run()).after(Optional.empty());
     }
 
     /** Always returns a page: any failure becomes status 500. */
@@ -243,45 +260,6 @@ final class NodeMetrics implements LogMetrics {
                     then.run();
                 }
             }
-        }
-
-        @Override
-        public void failed(CommandFailure commandFailure) {
-            then.run();
-        }
-    }
-
-    /** Counts the findings about jobs, in pages of the pools that have checkpoints. */
-    private final class JobCount implements StateReader.ReadCallback<List<PoolView>> {
-
-        private final StateReader stateReader;
-        private final Runnable then;
-        private final Map<JobTrouble, Integer> counts = new EnumMap<>(JobTrouble.class);
-
-        JobCount(StateReader stateReader, Runnable then) {
-            this.stateReader = stateReader;
-            this.then = then;
-        }
-
-        void from(Optional<PoolName> last) {
-            stateReader.readStale(machine -> machine.listWithCheckpoints(last, POOLS_PER_PAGE), this);
-        }
-
-        @Override
-        public void succeeded(long logIndex, List<PoolView> pools) {
-            long now = time.millis();
-            pools.stream()
-                    .flatMap(pool -> JobStatus.allOf(pool, now).stream())
-                    .flatMap(job -> job.troubles().keySet().stream())
-                    .forEach(trouble -> counts.merge(trouble, 1, Integer::sum));
-            if (pools.size() == POOLS_PER_PAGE) {
-                from(Optional.of(pools.get(POOLS_PER_PAGE - 1).name()));
-                return;
-            }
-            for (JobTrouble trouble : JobTrouble.values()) {
-                metricsRegistry.state().updateJobs(trouble, counts.getOrDefault(trouble, 0));
-            }
-            then.run();
         }
 
         @Override

@@ -65,7 +65,9 @@ final class ExportedMetrics {
         metricsRegistry.recordDnsQuery(Role.PRIMARY);
         metricsRegistry.state().update(statistics(), ClusterTime.ZERO);
         metricsRegistry.state().updateRequired(Map.of("p", 1));
-        metricsRegistry.state().updateJobs(Role.PRIMARY, 1);
+        JobFindingCount jobs = new JobFindingCount();
+        jobs.add(new PoolName("orders"), "backup", Role.PRIMARY);
+        metricsRegistry.state().updateJobs(jobs);
         metricsRegistry
                 .webhooks()
                 .registerGauges(

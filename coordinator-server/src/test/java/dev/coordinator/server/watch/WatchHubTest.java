@@ -312,7 +312,8 @@ final class WatchHubTest {
                         0,
                         SettingsOverrides.NONE,
                         PoolView.TimingSource.DEFAULT,
-                        PoolCheckpoints.NONE))
+                        PoolCheckpoints.NONE,
+                        List.of()))
                 .toList();
     }
 }

@@ -1,160 +1,288 @@
 package dev.coordinator.server.api.text;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.protobuf.Timestamp;
+import dev.coordinator.lease.PoolJobs;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
+import dev.coordinator.v1.JobRun;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A scheduled job, as a node reads it from its checkpoint {@code job/NAME}; see {@code docs/guide/jobs.md}. Clients write
- * these records, so any text can be there. No lease rule depends on them.
+ * A scheduled job, as a node reads it from its checkpoints and from the labels of the instances; see {@code
+ * docs/reference/job-records.md}. Clients write these, so any text can be there. No lease rule depends on them.
  *
+ * @param job without its findings
  * @param troubles what needs attention, as text for people
+ * @param silentPrimary the primary, if it doesn't announce jobs and so follows no request of an operator
  */
-public record JobStatus(Job job, Map<JobTrouble, String> troubles) {
+public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<String> silentPrimary) {
 
-    public static final String PREFIX = "job/";
+    public static final String PREFIX = PoolJobs.RECORD;
 
     /** Added to the TTL, which a failover may need, before a run counts as overdue. */
     private static final long GRACE_MILLIS = 10_000;
 
     private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** The end of the year 9999, in seconds. */
-    private static final long MAX_TIME = 253_402_300_799L;
+    private static final long SOON_SECONDS = 3;
 
-    private static final long MAX_NUMBER = 1L << 53;
+    /** Limits what the labels of a pool can add to a response. */
+    private static final int MAX_JOBS = 64;
 
-    /** Kinds of findings about a job. */
+    /** Kinds of findings about a job. Their names are values of labels in metrics. */
     public enum JobTrouble {
         OVERDUE,
         INTERRUPTED,
         MISSED,
+        /** No run has succeeded since one has failed. */
         FAILED,
-        UNREADABLE
+        UNREADABLE,
+        /** A run has failed within the last day, and a later one has succeeded. */
+        FAILED_RECENTLY,
+        /** No primary has the job. */
+        NOT_RUN,
+        /** Its instances disagree about its schedule, its time zone or its file. */
+        DIFFERS,
+        /** It is paused, but an instance would run it. */
+        PAUSE_IGNORED
     }
 
     /** Returns the jobs of a pool, by name. */
     public static List<JobStatus> allOf(PoolView pool, long wallMillis) {
-        return pool.checkpoints().values().entrySet().stream()
-                .filter(checkpoint -> checkpoint.getKey().startsWith(PREFIX))
-                .map(checkpoint ->
-                        read(checkpoint.getKey().substring(PREFIX.length()), checkpoint.getValue(), pool, wallMillis))
+        if (pool.jobInstances().isEmpty() && pool.checkpoints().values().isEmpty()) {
+            return List.of();
+        }
+        AnnouncedJobs announced = new AnnouncedJobs(pool);
+        Stream<String> stored = pool.checkpoints().values().keySet().stream()
+                .filter(name -> name.startsWith(PREFIX) || name.startsWith(PoolJobs.PAUSE))
+                .map(name -> name.substring(name.indexOf('/') + 1));
+        return Stream.concat(stored, announced.names())
+                .distinct()
+                .limit(MAX_JOBS)
+                .sorted()
+                .map(name -> new StatusReader(name, pool, announced, wallMillis).read())
                 .toList();
     }
 
-    private static JobStatus read(String name, String text, PoolView pool, long wallMillis) {
-        try {
-            return of(name, JsonParser.parseString(text).getAsJsonObject(), pool, wallMillis);
-        } catch (JsonParseException
-                | IllegalArgumentException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | ArithmeticException damaged) {
-            return new JobStatus(
-                    Job.newBuilder()
-                            .setName(name)
-                            .setResult(JobResult.JOB_RESULT_UNREADABLE)
-                            .build(),
-                    Map.of(JobTrouble.UNREADABLE, "the checkpoint " + PREFIX + name + " is not a valid record"));
-        }
+    /**
+     * Returns how the hosts of a crontab differ. They compare their files in a pool without a job, so that a difference
+     * is one finding and not one for each job.
+     */
+    public static Optional<String> hostDifference(PoolView pool) {
+        return pool.jobInstances().isEmpty() ? Optional.empty() : new AnnouncedJobs(pool).hostDifference();
     }
 
-    private static JobStatus of(String name, JsonObject record, PoolView pool, long wallMillis) {
-        JobResult result = result(record, pool);
-        if (!record.has("next") || (result != JobResult.JOB_RESULT_NONE && !record.has("due"))) {
-            throw new IllegalArgumentException("a field is missing");
-        }
-        long next = millis(record, "next");
-        long due = millis(record, "due");
-        // A fixed delay begins only after the run.
-        boolean isNextKnown = next != due
-                || result == JobResult.JOB_RESULT_NONE
-                || !record.get("result").getAsString().equalsIgnoreCase("running");
-        Job.Builder job = Job.newBuilder()
-                .setName(name)
-                .setResult(result)
-                .setMissed(number(record, "missed", MAX_NUMBER))
-                .setInterrupted(number(record, "interrupted", MAX_NUMBER));
-        if (isNextKnown) {
-            job.setNextRun(Timestamp.newBuilder().setSeconds(next / 1000))
-                    .setOverdue(wallMillis - next > pool.settings().leaseTtlMillis() + GRACE_MILLIS);
-        }
-        if (result != JobResult.JOB_RESULT_NONE) {
-            job.setLastRun(Timestamp.newBuilder().setSeconds(due / 1000));
-        }
-
-        Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
-        String lastRun = "the run for " + ChangeText.time(due);
-        if (job.getOverdue()) {
-            troubles.put(
-                    JobTrouble.OVERDUE,
-                    "job " + name + " is overdue since " + ChangeText.time(next)
-                            + (result == JobResult.JOB_RESULT_RUNNING
-                                    ? ", because " + lastRun + " has not ended"
-                                    : ""));
-        }
-        long interruptedAt = millis(record, "interruptedAt");
-        if (result == JobResult.JOB_RESULT_INTERRUPTED) {
-            troubles.put(JobTrouble.INTERRUPTED, "job " + name + ": " + lastRun + " was interrupted");
-        } else if (wallMillis - interruptedAt < RECENT_MILLIS) {
-            troubles.put(JobTrouble.INTERRUPTED, tally(name, "interrupted", job.getInterrupted(), interruptedAt));
-        }
-        long missedAt = millis(record, "missedAt");
-        if (wallMillis - missedAt < RECENT_MILLIS) {
-            troubles.put(JobTrouble.MISSED, tally(name, "missed", job.getMissed(), missedAt));
-        }
-        long failures = number(record, "failures", MAX_NUMBER);
-        if (result == JobResult.JOB_RESULT_FAILED) {
-            troubles.put(JobTrouble.FAILED, "job " + name + ": " + lastRun + " has failed");
-        } else if (failures > 0) {
-            troubles.put(
-                    JobTrouble.FAILED,
-                    "job " + name + " has " + failures + (failures == 1 ? " failed run" : " failed runs")
-                            + ", and none has succeeded since");
-        }
-        return new JobStatus(job.build(), troubles);
+    public String name() {
+        return job.getName();
     }
 
-    private static JobResult result(JsonObject record, PoolView pool) {
-        long epoch = number(record, "epoch", MAX_NUMBER);
-        boolean isWriterPrimary = pool.primary()
-                .filter(primary -> epoch == 0 || primary.epoch().number() == epoch)
-                .isPresent();
-        return switch (record.has("result") ? record.get("result").getAsString().toLowerCase(Locale.ROOT) : "none") {
-            case "none" -> JobResult.JOB_RESULT_NONE;
-            case "running" -> isWriterPrimary ? JobResult.JOB_RESULT_RUNNING : JobResult.JOB_RESULT_INTERRUPTED;
-            case "ok" -> JobResult.JOB_RESULT_OK;
-            case "failed" -> JobResult.JOB_RESULT_FAILED;
-            case "interrupted" -> JobResult.JOB_RESULT_INTERRUPTED;
-            default -> throw new IllegalArgumentException("unknown result");
-        };
+    public boolean hasFailed() {
+        return troubles.containsKey(JobTrouble.FAILED) || troubles.containsKey(JobTrouble.FAILED_RECENTLY);
     }
 
-    private static String tally(String name, String kind, long count, long atMillis) {
-        return "job " + name + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest")
-                + " noticed at " + ChangeText.time(atMillis);
-    }
+    /** Builds the status of one job. */
+    private static final class StatusReader {
 
-    private static long millis(JsonObject record, String field) {
-        return number(record, field, MAX_TIME) * 1000;
-    }
+        private final String name;
+        private final PoolView pool;
+        private final AnnouncedJobs announced;
+        private final JobRequests requests;
+        private final long wallMillis;
+        private final Job.Builder job = Job.newBuilder();
+        private final Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
 
-    private static long number(JsonObject record, String field, long max) {
-        long number = record.has(field)
-                ? record.get(field).getAsJsonPrimitive().getAsBigDecimal().longValueExact()
-                : 0;
-        if (number < 0 || number > max) {
-            throw new IllegalArgumentException(field + " is out of range");
+        StatusReader(String name, PoolView pool, AnnouncedJobs announced, long wallMillis) {
+            this.name = name;
+            this.pool = pool;
+            this.announced = announced;
+            this.requests = new JobRequests(pool, name);
+            this.wallMillis = wallMillis;
         }
-        return number;
+
+        JobStatus read() {
+            boolean isPaused =
+                    requests.has(PoolJobs.PAUSE) && announced.silentPrimary().isEmpty();
+            String record = pool.checkpoints().values().get(PREFIX + name);
+            if (record == null) {
+                job.setResult(JobResult.JOB_RESULT_NONE);
+            } else if (JobJson.ifValid(() -> readRecord(JobJson.object(record), isPaused))
+                    .isEmpty()) {
+                job.clear().setResult(JobResult.JOB_RESULT_UNREADABLE);
+                troubles.clear();
+                troubles.put(JobTrouble.UNREADABLE, "the checkpoint " + PREFIX + name + " is not a valid record");
+            }
+            job.setName(name)
+                    .setPool(pool.name().value())
+                    .setPaused(isPaused)
+                    .setRunRequested(requests.has(PoolJobs.RUN));
+            requests.currentPause().ifPresent(job::setPause);
+            readAnnouncements(record != null);
+            checkRequestedRun();
+            job.setStartsSoon(startsSoon());
+            return new JobStatus(job.build(), troubles, announced.silentPrimary());
+        }
+
+        private void readAnnouncements(boolean hasRecord) {
+            announced
+                    .schedule(name)
+                    .ifPresent(schedule -> job.setSchedule(schedule.text()).setTimeZone(schedule.zone()));
+            announced.difference(name).ifPresent(text -> troubles.put(JobTrouble.DIFFERS, "job " + name + ": " + text));
+            if (!job.getPaused() || pool.primary().isPresent()) {
+                announced
+                        .whyNotRun(name, hasRecord)
+                        .ifPresent(why -> troubles.put(JobTrouble.NOT_RUN, "job " + name + " doesn't run: " + why));
+            }
+            if (job.hasPause()) {
+                String outcome = job.getPaused() ? "would continue on " : "continues on the primary ";
+                announced
+                        .silentInstance()
+                        .ifPresent(id -> troubles.put(
+                                JobTrouble.PAUSE_IGNORED,
+                                "job " + name + " " + outcome + id + ", which doesn't follow its pause"));
+            }
+        }
+
+        private void checkRequestedRun() {
+            long requestedAt = requests.time(PoolJobs.RUN, "at") * 1000;
+            if (job.getRunRequested() && job.getResult() != JobResult.JOB_RESULT_RUNNING && isLate(requestedAt)) {
+                troubles.putIfAbsent(
+                        JobTrouble.OVERDUE,
+                        "job " + name + ": the run that was requested at " + ChangeText.time(requestedAt)
+                                + " has not started");
+            }
+        }
+
+        private boolean startsSoon() {
+            long next = job.getNextRun().getSeconds();
+            boolean isDue = job.hasNextRun()
+                    && next * 1000 - wallMillis <= SOON_SECONDS * 1000
+                    && next - job.getLastRun().getSeconds() > 2 * SOON_SECONDS;
+            return (isDue || job.getRunRequested())
+                    && pool.primary().isPresent()
+                    && !troubles.containsKey(JobTrouble.OVERDUE)
+                    && !troubles.containsKey(JobTrouble.NOT_RUN);
+        }
+
+        private Job.Builder readRecord(JsonObject record, boolean isPaused) {
+            JobResult stored = record.has("result")
+                    ? JobJson.result(record.get("result").getAsString())
+                    : JobResult.JOB_RESULT_NONE;
+            if (!record.has("next") || (stored != JobResult.JOB_RESULT_NONE && !record.has("due"))) {
+                throw new IllegalArgumentException("a field is missing");
+            }
+            long next = JobJson.seconds(record, "next");
+            long due = JobJson.seconds(record, "due");
+            boolean isRunning = stored == JobResult.JOB_RESULT_RUNNING;
+            boolean isWriterPrimary = isPrimary(JobJson.number(record, "epoch", JobJson.MAX_NUMBER));
+            job.setResult(isRunning && !isWriterPrimary ? JobResult.JOB_RESULT_INTERRUPTED : stored)
+                    .setMissed(JobJson.number(record, "missed", JobJson.MAX_NUMBER))
+                    .setInterrupted(JobJson.number(record, "interrupted", JobJson.MAX_NUMBER));
+            // A fixed delay begins only after the run.
+            if (!isPaused && !(isRunning && next == due)) {
+                long waitsSince = Math.max(next, requests.time(PoolJobs.RESUME, "at"));
+                job.setNextRun(Timestamp.newBuilder().setSeconds(waitsSince)).setOverdue(isLate(waitsSince * 1000));
+            }
+            if (stored != JobResult.JOB_RESULT_NONE) {
+                job.setLastRun(Timestamp.newBuilder().setSeconds(due));
+                addRuns(record);
+            }
+            String lastRun = "the run for " + ChangeText.time(due * 1000);
+            checkTimes(record, lastRun);
+            checkFailures(record, lastRun);
+            return job;
+        }
+
+        /** The list may lack the last run: older clients don't keep it, and a full pool has no room for it. */
+        private void addRuns(JsonObject record) {
+            List<JobRun> runs = new ArrayList<>(JobJson.runs(record));
+            JobRun last = !runs.isEmpty() && runs.get(0).getDue().equals(job.getLastRun())
+                    ? runs.remove(0)
+                    : JobRun.newBuilder().setDue(job.getLastRun()).build();
+            job.addRuns(last.toBuilder().setResult(job.getResult())).addAllRuns(runs);
+        }
+
+        private void checkTimes(JsonObject record, String lastRun) {
+            if (job.getOverdue()) {
+                troubles.put(
+                        JobTrouble.OVERDUE,
+                        "job " + name + " is overdue since "
+                                + ChangeText.time(job.getNextRun().getSeconds() * 1000)
+                                + (job.getResult() == JobResult.JOB_RESULT_RUNNING
+                                        ? ", because " + lastRun + " has not ended"
+                                        : ""));
+            }
+            long interruptedAt = JobJson.seconds(record, "interruptedAt") * 1000;
+            if (job.getResult() == JobResult.JOB_RESULT_INTERRUPTED) {
+                troubles.put(JobTrouble.INTERRUPTED, "job " + name + ": " + lastRun + " was interrupted");
+            } else if (isRecent(interruptedAt)) {
+                troubles.put(JobTrouble.INTERRUPTED, tally("interrupted", job.getInterrupted(), interruptedAt));
+            }
+            long missedAt = JobJson.seconds(record, "missedAt") * 1000;
+            if (isRecent(missedAt)) {
+                troubles.put(JobTrouble.MISSED, tally("missed", job.getMissed(), missedAt));
+            }
+        }
+
+        private void checkFailures(JsonObject record, String lastRun) {
+            long failedAt =
+                    JobJson.ifValid(() -> JobJson.seconds(record, "failedAt")).orElse(0L);
+            if (failedAt > 0) {
+                job.setLastFailure(Timestamp.newBuilder().setSeconds(failedAt))
+                        .setFailed(JobJson.ifValid(() -> JobJson.number(record, "failed", JobJson.MAX_NUMBER))
+                                .orElse(0L));
+            }
+            long failures = JobJson.number(record, "failures", JobJson.MAX_NUMBER);
+            if (job.getResult() == JobResult.JOB_RESULT_FAILED) {
+                troubles.put(JobTrouble.FAILED, "job " + name + ": " + lastRun + " has failed" + place(job.getRuns(0)));
+            } else if (failures > 0) {
+                troubles.put(
+                        JobTrouble.FAILED,
+                        "job " + name + " has " + failures + (failures == 1 ? " failed run" : " failed runs")
+                                + ", and none has succeeded since");
+            } else if (isRecent(failedAt * 1000)) {
+                troubles.put(
+                        JobTrouble.FAILED_RECENTLY,
+                        "job " + name + ": a run failed at " + ChangeText.time(failedAt * 1000)
+                                + job.getRunsList().stream()
+                                        .filter(run -> run.getResult() == JobResult.JOB_RESULT_FAILED)
+                                        .findFirst()
+                                        .map(StatusReader::place)
+                                        .orElse("")
+                                + ", and a later one has succeeded");
+            }
+        }
+
+        private static String place(JobRun run) {
+            return (run.getInstanceId().isEmpty() ? "" : " on " + run.getInstanceId())
+                    + (run.hasExitStatus() ? " with exit status " + run.getExitStatus() : "");
+        }
+
+        /** An epoch of 0 is unknown. */
+        private boolean isPrimary(long epoch) {
+            return pool.primary()
+                    .filter(primary -> epoch == 0 || primary.epoch().number() == epoch)
+                    .isPresent();
+        }
+
+        private boolean isLate(long dueMillis) {
+            return wallMillis - dueMillis > pool.settings().leaseTtlMillis() + GRACE_MILLIS;
+        }
+
+        private boolean isRecent(long atMillis) {
+            return wallMillis - atMillis < RECENT_MILLIS;
+        }
+
+        private String tally(String kind, long count, long atMillis) {
+            return "job " + name + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest")
+                    + " noticed at " + ChangeText.time(atMillis);
+        }
     }
 }

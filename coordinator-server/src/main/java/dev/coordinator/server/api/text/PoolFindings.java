@@ -46,6 +46,9 @@ public final class PoolFindings {
 
     static final String REQUIRED_REMEDY = "start an instance, or change pools.required on every node";
 
+    private static final String DIFFERS_REMEDY =
+            "make them the same on all instances; otherwise a failover changes what runs, or when";
+
     private final PoolView pool;
     private final String name;
     private final boolean isRequired;
@@ -72,7 +75,18 @@ public final class PoolFindings {
         findings.checkInstances();
         findings.checkOperations();
         findings.checkSettings();
-        findings.checkJobs();
+        findings.checkJobs(JobStatus.allOf(pool, wallMillis));
+        JobStatus.hostDifference(pool)
+                .ifPresent(
+                        text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
+        findings.found.sort(Comparator.comparingInt(Finding::getRank));
+        return findings.found;
+    }
+
+    /** Returns those of one job, the most urgent first. */
+    public static List<Finding> ofJob(PoolView pool, JobStatus job, long wallMillis) {
+        PoolFindings findings = new PoolFindings(pool, false, wallMillis);
+        findings.checkJobs(List.of(job));
         findings.found.sort(Comparator.comparingInt(Finding::getRank));
         return findings.found;
     }
@@ -239,7 +253,19 @@ public final class PoolFindings {
                             + DurationText.rough(pool.settings().flapWindowMillis()) + ": "
                             + names(InstanceView::isFlapping),
                     "coordctl history " + name + " --since 1h");
+        } else if (isInCrashLoop()) {
+            warn(
+                    PoolCheck.FLAPPING,
+                    "flapping: the primary has failed or restarted again and again since "
+                            + ChangeText.time(pool.crashLoopSinceWallMillis()),
+                    "see the logs of the instances, and: coordctl history " + name + " --since 1h");
         }
+    }
+
+    /** An instance that restarts at once is never lost, so only the history shows this. */
+    private boolean isInCrashLoop() {
+        long since = pool.crashLoopSinceWallMillis();
+        return since > 0 && !pool.idle() && wallMillis - since < pool.settings().flapWindowMillis();
     }
 
     private void checkOperations() {
@@ -281,8 +307,7 @@ public final class PoolFindings {
     }
 
     /** One finding of each kind, which names the first few jobs. */
-    private void checkJobs() {
-        List<JobStatus> jobs = JobStatus.allOf(pool, wallMillis);
+    private void checkJobs(List<JobStatus> jobs) {
         for (JobTrouble trouble : JobTrouble.values()) {
             List<JobStatus> affected = jobs.stream()
                     .filter(job -> job.troubles().containsKey(trouble))
@@ -298,15 +323,29 @@ public final class PoolFindings {
             String clear = "coordctl checkpoint clear " + name + " " + JobStatus.PREFIX
                     + affected.get(0).job().getName();
             String seeLogs = "check whether the work must be repeated; the logs of the instances name the runs";
+            String seeRuns = "check whether the work must be repeated: coordctl jobs show " + name + " "
+                    + affected.get(0).job().getName();
             switch (trouble) {
                 case OVERDUE ->
                     problem(
                             PoolCheck.JOB_OVERDUE,
                             text,
                             "see the log of the primary; if the job was removed: " + clear);
-                case INTERRUPTED -> warn(PoolCheck.JOB_INTERRUPTED, text, seeLogs);
+                case INTERRUPTED -> warn(PoolCheck.JOB_INTERRUPTED, text, seeRuns);
                 case MISSED -> warn(PoolCheck.JOB_MISSED, text, seeLogs);
-                case FAILED -> warn(PoolCheck.JOB_FAILED, text, seeLogs);
+                case FAILED, FAILED_RECENTLY -> warn(PoolCheck.JOB_FAILED, text, seeRuns);
+                case NOT_RUN ->
+                    warn(
+                            PoolCheck.JOB_NOT_RUN,
+                            text,
+                            "run the same jobs on all instances of a pool, or use one pool for each job;"
+                                    + " if the job was removed: " + clear);
+                case DIFFERS -> warn(PoolCheck.JOB_DIFFERS, text, DIFFERS_REMEDY);
+                case PAUSE_IGNORED ->
+                    warn(
+                            PoolCheck.JOB_PAUSE_IGNORED,
+                            text,
+                            "upgrade that instance if it is of release 1.0.0, or stop it");
                 case UNREADABLE -> warn(PoolCheck.JOB_UNREADABLE, text, clear);
             }
         }
@@ -395,6 +434,9 @@ public final class PoolFindings {
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
+        JOB_NOT_RUN(7, "job-not-run", "job not run"),
+        JOB_INTERRUPTED(7, "job-interrupted", "job interrupted"),
+        JOB_FAILED(7, "job-failed", "job failed"),
         NO_SUCCESSOR(8, "successor", "no successor"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
@@ -403,10 +445,10 @@ public final class PoolFindings {
         SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
         CORDONED(14, "cordon", ""),
         SETTINGS(15, "settings", ""),
-        JOB_INTERRUPTED(20, "job-interrupted", "job interrupted"),
-        JOB_FAILED(21, "job-failed", "job failed"),
+        JOB_PAUSE_IGNORED(19, "job-pause-ignored", "job ignores pause"),
         JOB_MISSED(22, "job-missed", "job missed"),
         JOB_UNREADABLE(23, "job-record", "job unreadable"),
+        JOB_DIFFERS(24, "job-differs", "job differs"),
         /** Above 100, so lists show it after the pools without findings. */
         IDLE(101, "idle", "idle");
 

@@ -1,0 +1,185 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.lease.PoolJobs;
+import dev.coordinator.lease.PoolJobs.LabelledInstance;
+import dev.coordinator.lease.PoolView;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The jobs that the instances of a pool announce in their labels; see {@code docs/reference/job-records.md}. */
+final class AnnouncedJobs {
+
+    private static final String ZONE_LABEL = "coordinator/job-zone";
+    private static final String UNLISTED = "*";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
+
+    /** The primary first, then the other live instances. */
+    private final List<Announcer> announcers = new ArrayList<>();
+
+    private final Optional<Announcer> primary;
+
+    /** Schedule of a job. Each part is empty if it isn't known. */
+    record AnnouncedSchedule(String text, String zone) {}
+
+    /**
+     * An instance with its announcement.
+     *
+     * @param labelText empty if it announces nothing; such an instance may have any job, and follows no request
+     */
+    private record Announcer(
+            String id, boolean live, String labelText, Map<String, AnnouncedSchedule> jobs, String file, String zone) {
+
+        boolean isSilent() {
+            return labelText.isEmpty();
+        }
+
+        boolean lacks(String job) {
+            return !isSilent() && !labelText.equals(UNLISTED) && !jobs.containsKey(job);
+        }
+    }
+
+    AnnouncedJobs(PoolView pool) {
+        // Most instances of a pool have the same text.
+        Map<String, Map<String, AnnouncedSchedule>> parsed = new HashMap<>();
+        primary = pool.primary()
+                .map(view -> announcer(new LabelledInstance(view.instance(), true, view.labels()), parsed));
+        primary.ifPresent(announcers::add);
+        pool.jobInstances().stream()
+                .filter(each -> primary.isEmpty()
+                        || !primary.get().id().equals(each.id().value()))
+                .sorted(Comparator.comparing(each -> !each.live()))
+                .forEach(each -> announcers.add(announcer(each, parsed)));
+    }
+
+    private static Announcer announcer(LabelledInstance instance, Map<String, Map<String, AnnouncedSchedule>> parsed) {
+        Map<String, String> labels = instance.labels();
+        StringBuilder joined = new StringBuilder(labels.getOrDefault(PoolJobs.LABEL, ""));
+        for (int part = 2; labels.containsKey(PoolJobs.LABEL + "." + part); part++) {
+            joined.append(labels.get(PoolJobs.LABEL + "." + part));
+        }
+        String text = joined.toString();
+        return new Announcer(
+                instance.id().value(),
+                instance.live(),
+                text,
+                parsed.computeIfAbsent(text, AnnouncedJobs::parse),
+                labels.getOrDefault(PoolJobs.FILE_LABEL, ""),
+                labels.getOrDefault(ZONE_LABEL, ""));
+    }
+
+    private static Map<String, AnnouncedSchedule> parse(String text) {
+        Map<String, AnnouncedSchedule> jobs = new TreeMap<>();
+        for (String entry : text.split(";", -1)) {
+            String[] fields = (entry + "||").split("\\|", -1);
+            if (NAME.matcher(fields[0]).matches()) {
+                jobs.put(fields[0], new AnnouncedSchedule(fields[1], fields[2]));
+            }
+        }
+        return jobs;
+    }
+
+    /** Names of the jobs of the live instances, those of the primary first. */
+    Stream<String> names() {
+        return live().flatMap(each -> each.jobs().keySet().stream());
+    }
+
+    Optional<AnnouncedSchedule> schedule(String job) {
+        return announcers.stream()
+                .flatMap(each -> Stream.ofNullable(each.jobs().get(job)))
+                .findFirst();
+    }
+
+    /** Returns the primary if it announces nothing. */
+    Optional<String> silentPrimary() {
+        return primary.filter(Announcer::isSilent).map(Announcer::id);
+    }
+
+    /** Returns a live instance that announces nothing; the primary if it is one. */
+    Optional<String> silentInstance() {
+        return live().filter(Announcer::isSilent).findFirst().map(Announcer::id);
+    }
+
+    /** Returns why no primary runs the job; empty if one does, or if that can't be known. */
+    Optional<String> whyNotRun(String job, boolean hasRecord) {
+        if (live().findAny().isEmpty()) {
+            return Optional.of("its pool has no live instance");
+        }
+        return primary.filter(holder -> holder.lacks(job) || (holder.isSilent() && !hasRecord))
+                .map(holder -> "the primary " + holder.id() + " doesn't have this job"
+                        + having(job)
+                                .findFirst()
+                                .map(other -> ", but the standby " + other.id() + " does")
+                                .orElse(""));
+    }
+
+    /** Returns the first difference between the live instances that have the job. */
+    Optional<String> difference(String job) {
+        List<Announcer> having = having(job).toList();
+        return having.stream()
+                .skip(1)
+                .flatMap(other -> difference(job, having.get(0), other).stream())
+                .findFirst();
+    }
+
+    /** Returns the first difference between the live instances that report a file, but no jobs. */
+    Optional<String> hostDifference() {
+        List<Announcer> hosts =
+                live().filter(each -> each.isSilent() && !each.file().isEmpty()).toList();
+        return hosts.stream()
+                .skip(1)
+                .flatMap(other -> {
+                    Announcer one = hosts.get(0);
+                    return difference("files", one, one.file(), other, other.file())
+                            .or(() -> zoneDifference(one, one.zone(), other, other.zone()))
+                            .stream();
+                })
+                .findFirst();
+    }
+
+    private static Optional<String> zoneDifference(Announcer one, String first, Announcer other, String second) {
+        return difference("time zones", one, first, other, second).filter(names -> !haveSameRules(first, second));
+    }
+
+    private static Optional<String> difference(String job, Announcer one, Announcer other) {
+        AnnouncedSchedule unknown = new AnnouncedSchedule("", "");
+        AnnouncedSchedule first = one.jobs().getOrDefault(job, unknown);
+        AnnouncedSchedule second = other.jobs().getOrDefault(job, unknown);
+        return difference("schedules", one, first.text(), other, second.text())
+                .or(() -> zoneDifference(one, first.zone(), other, second.zone()))
+                .or(() -> difference("files", one, one.file(), other, other.file()));
+    }
+
+    private static Optional<String> difference(
+            String what, Announcer one, String first, Announcer other, String second) {
+        return first.isEmpty() || second.isEmpty() || first.equals(second)
+                ? Optional.empty()
+                : Optional.of(
+                        "the %s differ: '%s' on %s, '%s' on %s".formatted(what, first, one.id(), second, other.id()));
+    }
+
+    /** A zone can have several names, such as Asia/Kolkata and Asia/Calcutta. */
+    private static boolean haveSameRules(String zone, String other) {
+        try {
+            return ZoneId.of(zone).getRules().equals(ZoneId.of(other).getRules());
+        } catch (DateTimeException unknown) {
+            return false;
+        }
+    }
+
+    private Stream<Announcer> having(String job) {
+        return live().filter(each -> each.jobs().containsKey(job));
+    }
+
+    private Stream<Announcer> live() {
+        return announcers.stream().filter(Announcer::live);
+    }
+}
