@@ -160,6 +160,7 @@ public final class ApiServer {
                 authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
                 authInterceptor.guard(new OverviewEndpoint(
                         state, queries, changes, reporter, executors, settings.requiredPools(), time)),
+                authInterceptor.guard(new EventEndpoint(state, queries, executors, time)),
                 authInterceptor.guard(cluster),
                 authInterceptor.guard(new ClusterOperationEndpoint(
                         settings.self(), nodes, nodeDrain, state.signingContext(), errors, executors)),

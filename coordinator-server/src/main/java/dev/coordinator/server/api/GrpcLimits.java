@@ -10,6 +10,7 @@ import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.Attributes;
@@ -72,6 +73,7 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
             OverviewServiceGrpc.getListHostsMethod().getFullMethodName(),
             OverviewServiceGrpc.getPreviewDrainMethod().getFullMethodName(),
             OverviewServiceGrpc.getGetActivityMethod().getFullMethodName(),
+            EventServiceGrpc.getListEventsMethod().getFullMethodName(),
             ClusterServiceGrpc.getGetMetricsMethod().getFullMethodName());
 
     private static final Attributes.Key<ConnectionUsage> CONNECTION = Attributes.Key.create("connection");

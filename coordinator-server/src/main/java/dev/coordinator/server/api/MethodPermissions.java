@@ -8,6 +8,7 @@ import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
+import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -88,6 +89,7 @@ final class MethodPermissions {
                         : RequiredPermission.ofPool(Permission.READ, request.getPool()));
         always(
                 READ_ANY_POOL,
+                EventServiceGrpc.getListEventsMethod(),
                 OverviewServiceGrpc.getSearchPoolsMethod(),
                 OverviewServiceGrpc.getListHostsMethod(),
                 OverviewServiceGrpc.getGetActivityMethod());

@@ -6,6 +6,7 @@ import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
+import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -26,6 +27,7 @@ final class EveryMethod {
                         PoolOperationsServiceGrpc.getServiceDescriptor(),
                         CheckpointServiceGrpc.getServiceDescriptor(),
                         OverviewServiceGrpc.getServiceDescriptor(),
+                        EventServiceGrpc.getServiceDescriptor(),
                         ClusterServiceGrpc.getServiceDescriptor(),
                         ClusterOperationsServiceGrpc.getServiceDescriptor(),
                         ClusterUpgradeServiceGrpc.getServiceDescriptor(),

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.coordinator.v1.BackupProto;
 import dev.coordinator.v1.ClusterProto;
+import dev.coordinator.v1.EventProto;
 import dev.coordinator.v1.LeaseProto;
 import dev.coordinator.v1.OperationProto;
 import dev.coordinator.v1.OverviewProto;
@@ -26,6 +27,7 @@ final class MethodPermissionsTest {
             PoolProto.getDescriptor(),
             OperationProto.getDescriptor(),
             OverviewProto.getDescriptor(),
+            EventProto.getDescriptor(),
             ClusterProto.getDescriptor(),
             BackupProto.getDescriptor());
 
