@@ -76,7 +76,8 @@ def on_page_read_source(page: Any, config: Any) -> str:
 def on_page_content(content: str, page: Any, config: Any, files: Files) -> str:
     path, rendered = pages[page.file.src_uri]
     page.toc = get_toc(rendered.headings)
-    page.title = rendered.headings[0]["name"]
+    if not page.parent:  # The others have their title from the navigation.
+        page.title = rendered.headings[0]["name"]
 
     def site_link(found: re.Match[str]) -> str:
         target = link_target(path, found[2])
@@ -93,12 +94,12 @@ def on_post_build(config: Any) -> None:
     """Turns the search index into a script, because a page that was opened as a file may not fetch JSON."""
     index = Path(config.site_dir, "search", "search_index.json")
     entries = json.loads(index.read_text(encoding="utf-8"))["docs"]
-    titles = {entry["location"]: entry["title"] for entry in entries}
-    sections = [
-        {**entry, "page": titles[entry["location"].partition("#")[0]]}
-        for entry in entries
-        if "#" in entry["location"] and not entry["location"].startswith("source/")
-    ]
+    titles: dict[str, str] = {}
+    sections = []
+    for entry in entries:
+        page, _, anchor = entry["location"].partition("#")
+        if anchor and not page.startswith("source/"):
+            sections.append({**entry, "page": titles.setdefault(page, entry["title"])})
     index.with_name("sections.js").write_text(f"globalThis.manualSections = {json.dumps(sections)};\n", encoding="utf-8")
     index.unlink()
 
@@ -133,8 +134,8 @@ def is_manual_page(path: Path) -> bool:
 
 
 def is_asset(path: Path) -> bool:
-    """Whether a file is copied as it is: an image of the manual, or a file of the theme."""
-    return path.suffix in IMAGES or DOCS not in path.resolve().parents
+    """Whether a file is copied as it is: an image of the manual, or a style or script of the theme."""
+    return path.suffix in IMAGES | {".css", ".js"}
 
 
 def page_name(path: Path) -> str:
