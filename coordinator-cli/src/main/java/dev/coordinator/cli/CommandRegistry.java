@@ -43,6 +43,11 @@ import dev.coordinator.cli.fleet.RebalanceCommand;
 import dev.coordinator.cli.instance.CheckInCommand;
 import dev.coordinator.cli.instance.InstancesCommand;
 import dev.coordinator.cli.instance.LeaveCommand;
+import dev.coordinator.cli.job.JobPauseCommand;
+import dev.coordinator.cli.job.JobResumeCommand;
+import dev.coordinator.cli.job.JobRunCommand;
+import dev.coordinator.cli.job.JobShowCommand;
+import dev.coordinator.cli.job.JobsCommand;
 import dev.coordinator.cli.join.JoinPoolCommand;
 import dev.coordinator.cli.operation.CallOffCommand;
 import dev.coordinator.cli.operation.CheckpointClearCommand;
@@ -116,6 +121,14 @@ final class CommandRegistry {
         factories.put("instances", InstancesCommand::new);
         factories.put("history", HistoryCommand::new);
         factories.put("explain", ExplainCommand::new);
+        factories.put(
+                "jobs",
+                () -> group(
+                        new JobsCommand(),
+                        new JobShowCommand(),
+                        new JobRunCommand(),
+                        new JobPauseCommand(),
+                        new JobResumeCommand()));
         factories.put("switchover", SwitchoverCommand::new);
         factories.put("failover", FailoverCommand::new);
         factories.put("call-off", CallOffCommand::new);

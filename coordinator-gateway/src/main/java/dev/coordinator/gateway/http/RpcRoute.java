@@ -12,6 +12,7 @@ import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
+import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -50,6 +51,7 @@ record RpcRoute(
             PoolServiceGrpc.getServiceDescriptor(),
             PoolOperationsServiceGrpc.getServiceDescriptor(),
             CheckpointServiceGrpc.getServiceDescriptor(),
+            JobServiceGrpc.getServiceDescriptor(),
             OverviewServiceGrpc.getServiceDescriptor(),
             EventServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),

@@ -158,6 +158,7 @@ public final class ApiServer {
                         time)),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
                 authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
+                authInterceptor.guard(new JobEndpoint(state.stateReader(), queries, commands, executors, time)),
                 authInterceptor.guard(new OverviewEndpoint(
                         state, queries, changes, reporter, executors, settings.requiredPools(), time)),
                 authInterceptor.guard(new EventEndpoint(state, queries, executors, time)),

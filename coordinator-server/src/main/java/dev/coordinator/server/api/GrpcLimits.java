@@ -11,6 +11,7 @@ import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
+import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.Attributes;
@@ -67,6 +68,8 @@ final class GrpcLimits extends ServerTransportFilter implements ServerIntercepto
             PoolServiceGrpc.getListInstancesMethod().getFullMethodName(),
             PoolServiceGrpc.getGetHistoryMethod().getFullMethodName(),
             PoolServiceGrpc.getExplainMethod().getFullMethodName(),
+            JobServiceGrpc.getListJobsMethod().getFullMethodName(),
+            JobServiceGrpc.getCountJobsMethod().getFullMethodName(),
             OverviewServiceGrpc.getSearchPoolsMethod().getFullMethodName(),
             OverviewServiceGrpc.getGetTimelineMethod().getFullMethodName(),
             OverviewServiceGrpc.getPreviewOperationMethod().getFullMethodName(),

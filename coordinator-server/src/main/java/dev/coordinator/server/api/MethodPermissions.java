@@ -9,6 +9,7 @@ import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
+import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -60,7 +61,8 @@ final class MethodPermissions {
                 PoolServiceGrpc.getListInstancesMethod(),
                 PoolServiceGrpc.getGetInstanceMethod(),
                 PoolServiceGrpc.getGetHistoryMethod(),
-                PoolServiceGrpc.getExplainMethod());
+                PoolServiceGrpc.getExplainMethod(),
+                JobServiceGrpc.getGetJobMethod());
         put(
                 PoolServiceGrpc.getWatchMethod(),
                 request -> request.getPool().isEmpty()
@@ -69,6 +71,8 @@ final class MethodPermissions {
         always(
                 READ_ANY_POOL,
                 PoolServiceGrpc.getListPoolsMethod(),
+                JobServiceGrpc.getListJobsMethod(),
+                JobServiceGrpc.getCountJobsMethod(),
                 ClusterServiceGrpc.getStatusMethod(),
                 ClusterServiceGrpc.getListNodeChangesMethod());
         onPool(Permission.READ_CHECKPOINTS, CheckpointServiceGrpc.getGetCheckpointsMethod());
@@ -107,7 +111,10 @@ final class MethodPermissions {
                 PoolOperationsServiceGrpc.getResumeMethod(),
                 PoolOperationsServiceGrpc.getCordonMethod(),
                 PoolOperationsServiceGrpc.getUncordonMethod(),
-                PoolOperationsServiceGrpc.getEvictMethod());
+                PoolOperationsServiceGrpc.getEvictMethod(),
+                JobServiceGrpc.getRunJobMethod(),
+                JobServiceGrpc.getPauseJobMethod(),
+                JobServiceGrpc.getResumeJobMethod());
         onPool(Permission.WRITE_CHECKPOINTS, CheckpointServiceGrpc.getUpdateCheckpointsMethod());
     }
 

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.coordinator.v1.BackupProto;
 import dev.coordinator.v1.ClusterProto;
 import dev.coordinator.v1.EventProto;
+import dev.coordinator.v1.JobProto;
 import dev.coordinator.v1.LeaseProto;
 import dev.coordinator.v1.OperationProto;
 import dev.coordinator.v1.OverviewProto;
@@ -26,6 +27,7 @@ final class MethodPermissionsTest {
             LeaseProto.getDescriptor(),
             PoolProto.getDescriptor(),
             OperationProto.getDescriptor(),
+            JobProto.getDescriptor(),
             OverviewProto.getDescriptor(),
             EventProto.getDescriptor(),
             ClusterProto.getDescriptor(),
