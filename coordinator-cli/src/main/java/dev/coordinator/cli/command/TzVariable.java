@@ -25,7 +25,7 @@ public record TzVariable(String value) {
     private static final String FIXED_OFFSET = "([A-Za-z]{3,}|<[^>]+>)([+-]?[0-9:]+)?";
 
     /** Returns the zone that the variable names or whose file it names; empty if there is none that Java knows. */
-    Optional<ZoneId> zone() {
+    public Optional<ZoneId> zone() {
         String name = value.replaceFirst("^:", "").replaceFirst("^posix/", "");
         Set<String> known = ZoneId.getAvailableZoneIds();
         return (namesFile() ? nameOfFile(name, known) : Optional.of(name))

@@ -1,5 +1,8 @@
 package dev.coordinator.cli.run;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+
 import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -9,6 +12,7 @@ import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,9 +35,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -38,34 +42,50 @@ import java.util.stream.Stream;
  * Private directory through which the program reads and writes checkpoints, with the command {@code checkpoint.sh}. That
  * script describes the files. It has a thread of its own, so it also works while the supervisor stops the program.
  *
+ * <p>It exists while one process of the primary runs. Its thread sleeps until the kernel reports a request.
+ *
  * <p>A failure of the disk is reported and stops no program, because most programs use no checkpoints.
  */
-final class CheckpointExchange implements AutoCloseable {
+final class CheckpointExchange implements Registration {
 
-    private static final long POLL_MILLIS = 50;
+    /** Pause while a write is on its way, after a failure, or if the kernel can't watch the directory. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Longest time until the program sees a change by an operator. */
+    private static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+
     private static final String REQUEST = ".request";
 
     private final Path directory;
     private final Membership membership;
     private final Consumer<String> reporter;
-    private final ScheduledExecutorService timer;
+    private final StateDirectory state;
+    private final Time time;
+    private final Thread thread = new Thread(this::follow, "checkpoints");
     private final List<PendingReply> writes = new ArrayList<>();
 
     private Optional<Checkpoints> published = Optional.empty();
     private boolean installed;
     private boolean failed;
+    private boolean closed;
 
     private record PendingReply(Path file, CompletableFuture<Void> write) {}
 
-    CheckpointExchange(Path directory, Membership membership, Consumer<String> reporter, Time time) {
-        this.directory = directory;
+    private CheckpointExchange(StateDirectory state, Membership membership, Consumer<String> reporter, Time time) {
+        this.state = state;
+        this.directory = state.checkpointDirectory();
         this.membership = membership;
         this.reporter = reporter;
-        this.timer = time.newScheduler(task -> {
-            Thread thread = new Thread(task, "checkpoints");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.time = time;
+    }
+
+    /** Writes the files for a process that is about to start, and keeps them up to date. */
+    static CheckpointExchange open(StateDirectory state, Membership membership, Consumer<String> reporter, Time time) {
+        CheckpointExchange exchange = new CheckpointExchange(state, membership, reporter, time);
+        exchange.update();
+        exchange.thread.setDaemon(true);
+        exchange.thread.start();
+        return exchange;
     }
 
     /** The command that the program calls. */
@@ -73,14 +93,62 @@ final class CheckpointExchange implements AutoCloseable {
         return directory.resolve("checkpoint");
     }
 
-    /** Updates the files periodically. */
-    void start() {
-        Future<?> unused = timer.scheduleWithFixedDelay(this::update, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    private void follow() {
+        try {
+            followEvents();
+            while (isOpen()) {
+                update();
+                time.sleep(POLL_INTERVAL);
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
     }
 
-    /** Updates the files now. Call it before a process of the primary starts. */
-    synchronized void update() {
-        if (timer.isShutdown()) {
+    /** Returns early if the directory can't be watched, for example at the user's limit of inotify instances. */
+    private void followEvents() throws InterruptedException {
+        try (WatchService watch = directory.getFileSystem().newWatchService()) {
+            WatchKey key = directory.register(watch, ENTRY_CREATE, ENTRY_DELETE);
+            while (isOpen()) {
+                update();
+                if (!key.isValid()) {
+                    key = directory.register(watch, ENTRY_CREATE, ENTRY_DELETE);
+                } else if (isBusy()) {
+                    time.sleep(POLL_INTERVAL);
+                } else {
+                    rest(watch);
+                    key.pollEvents();
+                    key.reset();
+                }
+            }
+        } catch (IOException cannotWatch) {
+            return;
+        }
+    }
+
+    /** Waits until a file was created or removed, or the values are outdated. */
+    private void rest(WatchService watch) throws InterruptedException {
+        Time.TimedWait event = (amount, unit) -> watch.poll(amount, unit) != null;
+        boolean resting = true;
+        while (resting) {
+            resting = !time.await(REST_INTERVAL, event) && isUpToDate();
+        }
+    }
+
+    private synchronized boolean isUpToDate() {
+        return !closed && currentValues().equals(published);
+    }
+
+    private synchronized boolean isOpen() {
+        return !closed;
+    }
+
+    private synchronized boolean isBusy() {
+        return failed || !writes.isEmpty();
+    }
+
+    private synchronized void update() {
+        if (closed) {
             return;
         }
         try {
@@ -103,7 +171,9 @@ final class CheckpointExchange implements AutoCloseable {
     }
 
     private void install() throws IOException {
-        if (!installed) {
+        if (!installed || !command(directory).toFile().exists()) { // A cleaner of /tmp removes old files.
+            published = Optional.empty();
+            state.restoreDirectory();
             removeDirectory();
             Files.createDirectory(directory);
             Files.writeString(command(directory), Watchdog.resource("checkpoint.sh"));
@@ -112,13 +182,16 @@ final class CheckpointExchange implements AutoCloseable {
         }
     }
 
-    private void publish() throws IOException {
-        Optional<Checkpoints> current;
+    private Optional<Checkpoints> currentValues() {
         try {
-            current = membership.lease().map(Lease::epoch).map(membership::checkpoints);
+            return membership.lease().map(Lease::epoch).map(membership::checkpoints);
         } catch (CheckpointException leaseEnded) {
-            current = Optional.empty();
+            return Optional.empty();
         }
+    }
+
+    private void publish() throws IOException {
+        Optional<Checkpoints> current = currentValues();
         if (current.equals(published)) {
             return;
         }
@@ -210,7 +283,9 @@ final class CheckpointExchange implements AutoCloseable {
     /** Stops, and removes the directory. */
     @Override
     public synchronized void close() {
-        timer.shutdown();
+        update(); // The program may have made a last request.
+        closed = true;
+        thread.interrupt();
         try {
             removeDirectory();
         } catch (IOException e) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Schedule in the syntax of crontab, with an optional first field for seconds. It means what it means in cronie. */
-final class CronLine {
+public final class CronLine {
 
     private static final Map<String, String> NICKNAMES = Map.of(
             "@hourly", "0 * * * *",
@@ -43,6 +43,16 @@ final class CronLine {
     /** A job has a fixed time of day, unless its minute or its hour begins with a star. */
     private final DaylightSaving daylightSaving;
 
+    /** Exception for a line that cron accepts, but that has no due times. */
+    public static final class NeverDueException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1;
+
+        NeverDueException(String message) {
+            super(message);
+        }
+    }
+
     private CronLine(String second, String minute, String hour, String day, String month, String weekday) {
         seconds = CronField.SECOND.parse(second);
         minutes = CronField.MINUTE.parse(minute);
@@ -56,8 +66,12 @@ final class CronLine {
                 : DaylightSaving.RUN_ONCE;
     }
 
-    /** @throws IllegalArgumentException if the line is invalid, or never due */
-    static JobSchedule parse(String line, ZoneId zone) {
+    /**
+     * Returns the due times of a line.
+     *
+     * @throws IllegalArgumentException if the line is invalid, or never due
+     */
+    public static JobSchedule parse(String line, ZoneId zone) {
         List<String> fields = new ArrayList<>(
                 Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(withoutNickname(line.strip())));
         if (fields.size() == 5) {
@@ -69,7 +83,8 @@ final class CronLine {
         CronLine cron =
                 new CronLine(fields.get(0), fields.get(1), fields.get(2), fields.get(3), fields.get(4), fields.get(5));
         if (cron.next(LocalDateTime.of(2000, 1, 1, 0, 0)).isEmpty()) {
-            throw new IllegalArgumentException("no such day exists");
+            throw new NeverDueException(
+                    "it is never due, because the month " + fields.get(4) + " has no day " + fields.get(3));
         }
         return new JobSchedule.LocalTimes(local -> cron.next(local).orElseThrow(), zone, cron.daylightSaving);
     }
@@ -80,7 +95,7 @@ final class CronLine {
         }
         String nickname = line.toLowerCase(Locale.ROOT);
         if (nickname.equals("@reboot")) {
-            throw new IllegalArgumentException("a job that several hosts share has no reboot; leave this one to cron");
+            throw new NeverDueException("a job that several hosts share has no reboot; leave this one to cron");
         }
         return Optional.ofNullable(NICKNAMES.get(nickname))
                 .orElseThrow(() -> new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"

@@ -167,8 +167,8 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                     "\0" + Files.readString(directory(entry.process).resolve("environ"), StandardCharsets.ISO_8859_1);
             return environment.contains("\0COORDINATOR_POOL=" + pool + "\0")
                     && environment.contains("\0COORDINATOR_INSTANCE=" + instance + "\0")
-                    && (environment.contains("\0COORDINATOR_REASON=GRANTED\0")
-                            || environment.contains("\0COORDINATOR_REASON=RESTARTED\0"));
+                    && Stream.of("GRANTED", "RESTARTED", "SCHEDULED")
+                            .anyMatch(reason -> environment.contains("\0COORDINATOR_REASON=" + reason + "\0"));
         } catch (IOException e) {
             return false;
         }

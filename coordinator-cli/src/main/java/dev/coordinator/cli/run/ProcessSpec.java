@@ -13,12 +13,22 @@ import java.util.TreeMap;
  * @param environment in addition to the variables of this process
  * @param stopSignal asks the process to stop; empty: TERM, or INT or QUIT if that is what ends coordctl
  * @param input whether it inherits standard input; otherwise its input is empty
+ * @param detachment empty: the process shares the streams and variables of coordctl
  */
-record ProcessSpec(List<String> command, Map<String, String> environment, Optional<String> stopSignal, boolean input) {
+record ProcessSpec(
+        List<String> command,
+        Map<String, String> environment,
+        Optional<String> stopSignal,
+        boolean input,
+        Optional<Detachment> detachment) {
 
     ProcessSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
+    }
+
+    ProcessSpec(List<String> command, Map<String, String> environment, Optional<String> stopSignal, boolean input) {
+        this(command, environment, stopSignal, input, Optional.empty());
     }
 
     ProcessSpec(List<String> command, Map<String, String> environment) {
@@ -50,6 +60,6 @@ record ProcessSpec(List<String> command, Map<String, String> environment, Option
     ProcessSpec with(String variable, String value) {
         Map<String, String> more = new TreeMap<>(environment);
         more.put(variable, value);
-        return new ProcessSpec(command, more, stopSignal, input);
+        return new ProcessSpec(command, more, stopSignal, input, detachment);
     }
 }

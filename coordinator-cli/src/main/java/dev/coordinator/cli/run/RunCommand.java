@@ -8,16 +8,14 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
-import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,8 +70,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class RunCommand extends CliCommand {
 
-    private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
-
     @Option(names = "--pool", order = 1, required = true, paramLabel = "POOL", description = "The pool.")
     private String pool = "";
 
@@ -95,14 +90,8 @@ public final class RunCommand extends CliCommand {
     @Mixin
     private final ScheduleOptions scheduleOptions = new ScheduleOptions();
 
-    @Option(
-            names = "--state-dir",
-            order = 40,
-            paramLabel = "DIR",
-            description = "Directory that records earlier runs of this host. Default: 'coordctl' in XDG_STATE_HOME, or "
-                    + "in ~/.local/state. Without a home directory: coordctl-UID in TMPDIR or /tmp.")
-    @Nullable
-    private Path stateDirectory;
+    @Mixin
+    private final StateOptions stateOptions = new StateOptions();
 
     @Option(
             names = "--sign-for",
@@ -136,7 +125,7 @@ public final class RunCommand extends CliCommand {
         Member member = memberOptions.member(pool, instance);
         HostInfo.requireTools(context.environmentVariable("PATH"));
         HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
-        Path root = (stateDirectory == null ? defaultStateDirectory() : stateDirectory).toAbsolutePath();
+        Path root = stateOptions.root(context);
         Optional<TokenFileConfig> token = resource.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
@@ -148,20 +137,17 @@ public final class RunCommand extends CliCommand {
         ofPrimary.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(checkpoints).toString());
-        RunConfig runConfig = runConfig(ofPrimary);
+        Optional<JobDefinition> job = job();
+        RunConfig runConfig = runConfig(ofPrimary, job);
+        Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
+                .orElse(member);
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, HostInfo.name(), this::report)) {
-            return new RunExecution(context, member, directory, healthChecker, token, checkpoints, this::report)
+            return new RunExecution(context, announced, directory, healthChecker, token, this::report)
                     .execute(runConfig.withProgramLock(directory.programLock()));
         }
     }
 
-    private Path defaultStateDirectory() {
-        String temporary = context.environmentVariable("TMPDIR");
-        return context.stateDirectory()
-                .orElseGet(() -> StateDirectory.privateRootIn(Path.of(temporary.isEmpty() ? "/tmp" : temporary)));
-    }
-
-    private Optional<JobRunner> job() {
+    private Optional<JobDefinition> job() {
         Optional<JobDefinition> job = scheduleOptions.job(context::zone);
         if (job.isPresent() && options.restartsProgram()) {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
@@ -169,17 +155,20 @@ public final class RunCommand extends CliCommand {
         scheduleOptions
                 .zoneWarning(new TzVariable(context.environmentVariable("TZ")), context::zone)
                 .ifPresent(this::report);
-        return job.map(definition -> new JobRunner(definition, this::report, scheduleTime.orElseGet(context::time)));
+        scheduleOptions.cronZoneWarning(context.environmentVariable("CRON_TZ")).ifPresent(this::report);
+        return job;
     }
 
-    private RunConfig runConfig(Map<String, String> environment) {
+    private RunConfig runConfig(Map<String, String> environment, Optional<JobDefinition> job) {
+        ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input());
         return new RunConfig(
-                new ProcessSpec(command, environment, options.stopSignal(), options.input()),
+                program,
                 options.onPrimary(environment),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
-                job(),
+                job.map(definition ->
+                        new ScheduledProgram(definition, program, this::report, scheduleTime.orElseGet(context::time))),
                 budget(),
                 Path.of(""),
                 context.layout().columns().isPresent());
@@ -214,26 +203,6 @@ public final class RunCommand extends CliCommand {
     }
 
     private void report(String text) {
-        context.printNotice(time() + "coordctl: " + text);
-    }
-
-    /** Time stamp in the format of 'join'; empty for the journal, which adds its own. */
-    private String time() {
-        return isJournal()
-                ? ""
-                : context.layout().logTime(context.time().instant().atZone(context.zone())) + " ";
-    }
-
-    /** Whether standard error is connected to the journal: systemd passes its device and inode as DEVICE:INODE. */
-    private boolean isJournal() {
-        String stream = context.environmentVariable("JOURNAL_STREAM");
-        try {
-            return !stream.isEmpty()
-                    && Files.readSymbolicLink(ERROR_OUTPUT)
-                            .toString()
-                            .equals("socket:[" + stream.substring(stream.indexOf(':') + 1) + "]");
-        } catch (IOException e) {
-            return false;
-        }
+        new RunLog(context).report(text);
     }
 }

@@ -12,7 +12,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /** Execution of one run: waits for earlier programs, joins the pool, supervises the program and leaves the pool. */
 final class RunExecution {
 
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act.
@@ -37,12 +37,12 @@ final class RunExecution {
 
     private final CommandContext context;
     private final Time time;
-    private final Member member;
     private final StateDirectory directory;
     private final Optional<HealthChecker> healthChecker;
     private final Optional<TokenFileConfig> token;
-    private final Path checkpointDirectory;
     private final Consumer<String> reporter;
+    private volatile Member member;
+    private Optional<Membership> joined = Optional.empty();
 
     /** @param token resource and file of the signed fencing tokens; empty if none were requested */
     RunExecution(
@@ -51,7 +51,6 @@ final class RunExecution {
             StateDirectory directory,
             Optional<HealthChecker> healthChecker,
             Optional<TokenFileConfig> token,
-            Path checkpointDirectory,
             Consumer<String> reporter) {
         this.context = context;
         this.time = context.time();
@@ -59,7 +58,6 @@ final class RunExecution {
         this.directory = directory;
         this.healthChecker = healthChecker;
         this.token = token;
-        this.checkpointDirectory = checkpointDirectory;
         this.reporter = reporter;
     }
 
@@ -67,25 +65,65 @@ final class RunExecution {
     int execute(RunConfig runConfig) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
-        boolean mayBegin = directory.awaitEndOfEarlierPrograms(
-                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal, time)
-                && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
-        if (!mayBegin) {
+        if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
         Incarnation run = directory.recordNewRun();
         try (Coordinator coordinator =
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
-            Membership membership = coordinator.join(member, run, supervisor);
-            healthChecker.ifPresent(each -> each.startReporting(membership));
-            Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
-            try (CheckpointExchange checkpoints =
-                    new CheckpointExchange(checkpointDirectory, membership, reporter, time)) {
-                checkpoints.start();
-                return supervisor.supervise(membership, new StandbyMonitor(membership, run), checkpoints::update);
+            Membership membership = join(coordinator, run, supervisor);
+            return supervise(supervisor, membership, new StandbyMonitor(membership, run, true));
+        }
+    }
+
+    /** Executes one of several runs of this process. The caller owns the connection and the signals. */
+    int executeBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
+            throws InterruptedException {
+        if (!mayBegin(supervisor, runConfig)) {
+            return supervisor.signalExitStatus();
+        }
+        Incarnation run = directory.recordNewRun();
+        try (Membership membership = join(coordinator, run, supervisor)) {
+            try {
+                return supervise(supervisor, membership, new StandbyMonitor(membership, run, false));
             } finally {
-                file.ifPresent(TokenFileWriter::close);
+                forgetMembership();
             }
+        }
+    }
+
+    /** Changes what the instance reports about itself. */
+    synchronized void update(Member changed) {
+        member = changed;
+        joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    private synchronized Membership join(Coordinator coordinator, Incarnation run, Supervisor supervisor) {
+        joined = Optional.of(coordinator.join(member, run, supervisor));
+        return joined.get();
+    }
+
+    private synchronized void forgetMembership() {
+        joined = Optional.empty();
+    }
+
+    private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
+        return directory.awaitEndOfEarlierPrograms(
+                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal, time)
+                && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
+    }
+
+    private int supervise(Supervisor supervisor, Membership membership, StandbyMonitor monitor) {
+        healthChecker.ifPresent(each -> each.startReporting(membership));
+        Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
+        Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
+        try (changes) {
+            return supervisor.supervise(membership, monitor, () -> {
+                directory.restoreFiles();
+                return CheckpointExchange.open(directory, membership, reporter, time);
+            });
+        } finally {
+            file.ifPresent(TokenFileWriter::close);
         }
     }
 
@@ -111,7 +149,8 @@ final class RunExecution {
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
 
-        StandbyMonitor(Membership membership, Incarnation run) {
+        StandbyMonitor(Membership membership, Incarnation run, boolean printsHint) {
+            this.noticePrinted = !printsHint;
             this.membership = membership;
             this.run = run;
         }
@@ -210,7 +249,7 @@ final class RunExecution {
             Optional<ProcessSpec> onStandby,
             Duration hookTimeout,
             RestartPolicy restartPolicy,
-            Optional<JobRunner> job,
+            Optional<ScheduledProgram> job,
             StopTimeBudget budget,
             Path programLock,
             boolean stopsOnHangup) {

@@ -3,7 +3,7 @@ package dev.coordinator.cli.run;
 import dev.coordinator.cli.command.ExitStatus;
 
 /** Exception when the program can't be run; the message says why and what to do. */
-final class RunRejectedException extends RuntimeException {
+public final class RunRejectedException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
@@ -19,7 +19,7 @@ final class RunRejectedException extends RuntimeException {
     }
 
     /** Exit status of coordctl. */
-    int status() {
+    public int status() {
         return status;
     }
 }

@@ -64,13 +64,16 @@ final class ScheduleOptions {
             }
             return Optional.empty();
         }
+        if (schedule.strip().matches("(CRON_)?TZ=.*")) {
+            throw new UsageException("--schedule '" + schedule + "' is invalid: give the zone with --time-zone.");
+        }
         Duration window = Objects.requireNonNullElse(catchUp, JobDefinition.DEFAULT_CATCH_UP);
         CommonOptions.requireRange("--catch-up", window, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
         String job = name();
         ZoneId scheduleZone = zone(hostZone);
         try {
-            return Optional.of(
-                    new JobDefinition(job, CronLine.parse(schedule, scheduleZone), window, repeatsInterrupted));
+            return Optional.of(new JobDefinition(
+                    job, CronLine.parse(schedule, scheduleZone), window, repeatsInterrupted, schedule.strip()));
         } catch (IllegalArgumentException e) {
             throw new UsageException("--schedule '" + schedule + "' is invalid: " + e.getMessage() + ".");
         }
@@ -81,6 +84,14 @@ final class ScheduleOptions {
         return schedule != null && zone == null && variable.hasUnknownRules(hostZone.get())
                 ? Optional.of("TZ is '" + variable.value() + "', which names no known time zone. The schedule keeps"
                         + " today's offset all year. Give --time-zone, such as Europe/Berlin.")
+                : Optional.empty();
+    }
+
+    /** Returns a warning if the variable CRON_TZ is set, and no option says which zone is meant. */
+    Optional<String> cronZoneWarning(String cronZone) {
+        return schedule != null && zone == null && !cronZone.isEmpty()
+                ? Optional.of("CRON_TZ is not used: the schedule follows the time zone of this host. Give --time-zone "
+                        + cronZone + " to change that.")
                 : Optional.empty();
     }
 

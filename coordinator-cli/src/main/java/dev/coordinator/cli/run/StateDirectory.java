@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,18 +46,24 @@ final class StateDirectory implements AutoCloseable {
 
     private final Path state;
     private final Path programLock;
-    private final FileChannel lockChannel;
     private final Consumer<String> reporter;
+
+    /** Users to whom the root may belong: its owner at the start, and the user of this process. */
+    private final List<Object> trustedOwners;
+
+    private FileChannel lockChannel;
     private RunHistory history;
     private boolean earlierRunsEnded = true;
 
     private StateDirectory(
-            Path state, Path programLock, FileChannel lockChannel, RunHistory history, Consumer<String> reporter) {
+            Path state, Path programLock, FileChannel lockChannel, RunHistory history, Consumer<String> reporter)
+            throws IOException {
         this.state = state;
         this.programLock = programLock;
         this.lockChannel = lockChannel;
         this.history = history;
         this.reporter = reporter;
+        this.trustedOwners = List.of(owner(root()), owner(sibling(".lock")));
     }
 
     /**
@@ -68,22 +75,13 @@ final class StateDirectory implements AutoCloseable {
         Path directory = root.resolve(fileName(pool) + ".d");
         Path state = directory.resolve(fileName(instance) + ".state");
         try {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            createPrivately(directory);
             FileChannel channel = lock(directory.resolve(fileName(instance) + ".lock"), pool, instance);
             try {
-                Path program = directory.resolve(fileName(instance) + ".program");
-                if (!Files.exists(program)) {
-                    Files.createFile(program);
-                }
-                ProcessGroupRecord.reserve(program);
+                Path program = programLock(root, pool, instance);
+                createProgramLock(program);
                 RunHistory empty = new RunHistory(
-                        pool,
-                        instance,
-                        host,
-                        List.of(),
-                        StateProof.bootId().orElse("unknown") + " "
-                                + StateProof.fileId(directory.resolve(fileName(instance) + ".lock")));
+                        pool, instance, host, List.of(), lockId(directory.resolve(fileName(instance) + ".lock")));
                 RunHistory history = read(state, empty, reporter);
                 return new StateDirectory(state, program, channel, history, reporter);
             } catch (IOException | RuntimeException e) {
@@ -125,6 +123,102 @@ final class StateDirectory implements AutoCloseable {
 
     Path programLock() {
         return programLock;
+    }
+
+    Path checkpointDirectory() {
+        return sibling(".checkpoints");
+    }
+
+    /** Whether no earlier run on this host is known. */
+    boolean isNew() {
+        return history.runs().isEmpty();
+    }
+
+    /**
+     * Creates the files again that a cleaner of temporary files has removed. Call it only while no process of the program
+     * lives: new files would hide that process from the next run.
+     */
+    void restoreFiles() throws IOException {
+        restoreDirectory();
+        Path lock = sibling(".lock");
+        try {
+            if (!Files.exists(lock) || !lockId(lock).equals(history.lock())) {
+                FileChannel removed = lockChannel;
+                lockChannel = lock(lock, history.pool(), history.instance());
+                removed.close();
+                history = new RunHistory(
+                        history.pool(), history.instance(), history.host(), history.runs(), lockId(lock));
+                saveRuns(history.runs());
+            }
+        } catch (RunRejectedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        createProgramLock(programLock);
+    }
+
+    /** Creates the directory again if it was removed. In /tmp, another user may have taken its name since. */
+    void restoreDirectory() throws IOException {
+        createPrivately(root());
+        if (!trustedOwners.contains(owner(root()))) {
+            throw new IOException(root() + " was replaced by another user");
+        }
+        createPrivately(directory());
+    }
+
+    /** Removes the files of an instance that will not run again. */
+    void deleteFiles() throws IOException {
+        for (Path file : List.of(state, programLock, sibling(".lock"))) {
+            Files.deleteIfExists(file);
+        }
+        boolean unused = directory().toFile().delete(); // It stays if another instance has files there.
+    }
+
+    /** Returns the pools of which this instance has recorded a run below the root. */
+    static List<String> poolsOf(Path root, String instance) {
+        return Stream.ofNullable(root.toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> name.endsWith(".d"))
+                .filter(name -> Files.exists(root.resolve(name).resolve(fileName(instance) + ".state")))
+                .map(name -> name.substring(0, name.length() - ".d".length()).replace('+', '/'))
+                .toList();
+    }
+
+    private Path sibling(String suffix) {
+        return state.resolveSibling(fileName(history.instance()) + suffix);
+    }
+
+    private Path directory() {
+        return Objects.requireNonNull(state.getParent());
+    }
+
+    private Path root() {
+        return Objects.requireNonNull(directory().toAbsolutePath().getParent());
+    }
+
+    private static Object owner(Path file) throws IOException {
+        return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static String lockId(Path lock) throws IOException {
+        return StateProof.bootId().orElse("unknown") + " " + StateProof.fileId(lock);
+    }
+
+    private static void createPrivately(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+    }
+
+    private static void createProgramLock(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            Files.createFile(file);
+        }
+        ProcessGroupRecord.reserve(file);
+    }
+
+    static Path programLock(Path root, String pool, String instance) {
+        return root.resolve(fileName(pool) + ".d").resolve(fileName(instance) + ".program");
     }
 
     /** File of the signed fencing token for the instance's program. */
@@ -253,8 +347,9 @@ final class StateDirectory implements AutoCloseable {
             channel.close();
             throw new RunRejectedException(
                     ExitStatus.PRECONDITION,
-                    "Another 'coordctl run' of " + instance + " of " + pool + " is running on this host"
-                            + (owner.isEmpty() ? "" : " (process " + owner + ")") + ": it holds " + path + ".");
+                    "Another 'coordctl run' or 'coordctl cron' of " + instance + " of " + pool
+                            + " is running on this host" + (owner.isEmpty() ? "" : " (process " + owner + ")")
+                            + ": it holds " + path + ".");
         }
         channel.truncate(0);
         channel.write(StandardCharsets.UTF_8.encode(ProcessHandle.current().pid() + "\n"));

@@ -1,5 +1,8 @@
 package dev.coordinator.cli.run;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.run.RunExecution.RunConfig;
@@ -8,14 +11,13 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
-import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -33,7 +35,12 @@ import java.util.function.Consumer;
  */
 final class Supervisor implements PrimaryListener {
 
+    /** Pause while something is about to happen: a start, a stop or a deadline. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Longest pause at other times. Whatever needs a quick reaction wakes the supervisor. */
+    private static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
 
     /** How late the watchdog may kill a program before the supervisor does, in hundredths of a second. */
@@ -41,8 +48,6 @@ final class Supervisor implements PrimaryListener {
 
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-    private static final Duration SCHEDULE_INTERVAL = Duration.ofMillis(200);
 
     /** How long a run that is told to end still waits for the record of its job to be confirmed. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
@@ -137,11 +142,10 @@ final class Supervisor implements PrimaryListener {
      * Runs until a signal ends the run, the program has ended permanently, or another run has replaced this one.
      *
      * @param onIdle called periodically while there is nothing to run
-     * @param beforeStart called before each start of the program or the on-primary hook
      * @return the exit status
      */
-    synchronized int supervise(Membership membership, Runnable onIdle, Runnable beforeStart) {
-        while (endingSignal.isEmpty() && !superseded) {
+    synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
+        while (endingSignal.isEmpty() && !superseded && !isJobGone(membership)) {
             if (rejection.isPresent()) {
                 throw MemberOptions.rejection(rejection.get());
             }
@@ -149,16 +153,20 @@ final class Supervisor implements PrimaryListener {
             Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
             lease.ifPresent(leaseDurations::observe);
             if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
-                OptionalInt status = serve(membership, lease.get().epoch(), beforeStart);
+                OptionalInt status = serve(membership, lease.get().epoch(), files);
                 if (status.isPresent()) {
                     return status.getAsInt();
                 }
                 leaseDurations = new LeaseDurationEstimate();
             }
             signals.clear();
-            pause(POLL_INTERVAL);
+            pause(lease.isPresent() ? POLL_INTERVAL : REST_INTERVAL);
         }
         return superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus();
+    }
+
+    private boolean isJobGone(Membership membership) {
+        return runConfig.job().filter(job -> job.mayLeave(membership)).isPresent();
     }
 
     /** Exit status as if the signal had ended this process. */
@@ -167,19 +175,22 @@ final class Supervisor implements PrimaryListener {
     }
 
     /** Runs the program for one epoch, or until the lease is about to end. */
-    private OptionalInt serve(Membership membership, Epoch epoch, Runnable beforeStart) {
+    private OptionalInt serve(Membership membership, Epoch epoch, ProgramFiles files) {
         serving = true;
         served = Optional.of(epoch);
         reporter.accept("Primary, epoch " + epoch + ".");
         try {
-            PrimaryTerm term = new PrimaryTerm(membership, epoch, beforeStart);
+            PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
             runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
-            OptionalInt status = runConfig.job().map(term::runSchedule).orElseGet(term::run);
+            OptionalInt status = runConfig
+                    .job()
+                    .map(job -> job.serve(membership, epoch, term))
+                    .orElseGet(term::run);
             String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
             reporter.accept(ended + ", epoch " + epoch + ": " + term.stopReason() + ".");
             runConfig
                     .onStandby()
-                    .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason())));
+                    .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason()), files));
             if (term.stopReason().equals(UNGUARDED)) {
                 reporter.accept(
                         "This host could not start the program or its watchdog in time; handing the lease over.");
@@ -226,22 +237,28 @@ final class Supervisor implements PrimaryListener {
         return membership.lease().filter(lease -> lease.epoch().equals(epoch));
     }
 
-    private void runOnStandbyHook(ProcessSpec hook) {
+    private void runOnStandbyHook(ProcessSpec hook, ProgramFiles files) {
         try {
-            Process process = UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT);
-            wakeOnExit(process);
-            long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
-            while (process.isAlive() && time.nanoTime() - end < 0) {
-                pause(POLL_INTERVAL);
-            }
-            if (process.isAlive()) {
-                UnwatchedProcess.kill(process);
-                reporter.accept("The on-standby hook exceeded its time limit and was killed.");
-            } else if (process.exitValue() != 0) {
-                reporter.accept("The on-standby hook exited with " + process.exitValue() + ".");
+            Registration provided = files.provide();
+            try (provided) {
+                awaitOnStandbyHook(UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT));
             }
         } catch (IOException e) {
             reporter.accept("The on-standby hook can't be run: " + e.getMessage());
+        }
+    }
+
+    private void awaitOnStandbyHook(Process process) {
+        wakeOnExit(process);
+        long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
+        while (process.isAlive() && time.nanoTime() - end < 0) {
+            pause(POLL_INTERVAL);
+        }
+        if (process.isAlive()) {
+            UnwatchedProcess.kill(process);
+            reporter.accept("The on-standby hook exceeded its time limit and was killed.");
+        } else if (process.exitValue() != 0) {
+            reporter.accept("The on-standby hook exited with " + process.exitValue() + ".");
         }
     }
 
@@ -249,7 +266,8 @@ final class Supervisor implements PrimaryListener {
         CompletableFuture<Void> unused = process.onExit().thenRun(this::wake);
     }
 
-    private synchronized void wake() {
+    /** Ends the current pause. */
+    synchronized void wake() {
         notifyAll();
     }
 
@@ -263,15 +281,15 @@ final class Supervisor implements PrimaryListener {
     }
 
     /** One epoch as primary. All methods run on the supervising thread, which holds the monitor. */
-    private final class PrimaryTerm {
+    private final class PrimaryTerm implements ScheduledProgram.Term {
 
         private final Membership membership;
         private final Epoch epoch;
-        private final Runnable beforeStart;
+        private final ProgramFiles files;
         private String stopReason = "";
 
-        PrimaryTerm(Membership membership, Epoch epoch, Runnable beforeStart) {
-            this.beforeStart = beforeStart;
+        PrimaryTerm(Membership membership, Epoch epoch, ProgramFiles files) {
+            this.files = files;
             this.membership = membership;
             this.epoch = epoch;
         }
@@ -317,53 +335,38 @@ final class Supervisor implements PrimaryListener {
             }
         }
 
-        /** Runs the program at its due times. Returns the exit status if a signal has ended the run during one. */
-        OptionalInt runSchedule(JobRunner job) {
-            while (!mustStop(currentDeadlines())) {
-                Optional<Instant> due = settle(job, job.advance(membership, epoch));
-                signals.clear();
-                if (due.isEmpty()) {
-                    pause(SCHEDULE_INTERVAL);
-                    continue;
-                }
-                OptionalInt status = runDue(job, due.get());
-                if (endingSignal.isPresent()) {
-                    mustStop(currentDeadlines());
-                    return status;
-                }
-            }
-            return OptionalInt.empty();
+        @Override
+        public boolean continues() {
+            signals.clear();
+            return !mustStop(currentDeadlines());
         }
 
-        /** A program that was asked to stop has finished only if it exits with 0. */
-        private OptionalInt runDue(JobRunner job, Instant due) {
-            reporter.accept("Starting the run for " + due + ".");
-            ProcessSpec program = runConfig.program().forLease(epoch.toString(), "SCHEDULED");
-            Optional<WatchedProcess> ended = runProcess(program.with("COORDINATOR_DUE", due.toString()), NO_TIMEOUT);
-            if (ended.isEmpty()) {
-                settle(job, job.cancel(membership, epoch));
-                return OptionalInt.empty();
-            }
-            int status = ended.get().exitStatus();
-            boolean finished = status == 0 || stopReason.isEmpty();
-            reporter.accept(
-                    "The run for " + due + (finished ? " exited with " : " was interrupted, status ") + status + ".");
-            if (finished) {
-                settle(job, job.finish(membership, epoch, status == 0));
-            }
-            return OptionalInt.of(status);
+        @Override
+        public boolean isLast() {
+            return endingSignal.isPresent();
         }
 
-        /** Waits for a write of the job, which ends with the lease at the latest. */
-        private Optional<Instant> settle(JobRunner job, Future<?> write) {
+        @Override
+        public void rest(Duration longest) {
+            pause(longest);
+        }
+
+        @Override
+        public Optional<ScheduledProgram.Exit> runToEnd(ProcessSpec program) {
+            return runProcess(program, NO_TIMEOUT)
+                    .map(ended -> new ScheduledProgram.Exit(ended.exitStatus(), !stopReason.isEmpty()));
+        }
+
+        @Override
+        public boolean awaitWrite(Future<?> write) {
             long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
             while (!write.isDone()) {
                 if (endingSignal.isPresent() && (killNow || time.nanoTime() - end >= 0)) {
-                    return Optional.empty();
+                    return false;
                 }
                 pause(POLL_INTERVAL);
             }
-            return job.settle();
+            return true;
         }
 
         /**
@@ -390,26 +393,32 @@ final class Supervisor implements PrimaryListener {
         }
 
         private Optional<WatchedProcess> startOnce(ProcessSpec spec, Duration longest) {
-            beforeStart.run();
-            WatchedProcess process;
             try {
-                process = WatchedProcess.start(
-                        spec, runConfig.programLock(), budget.stop(), currentDeadlines(), uptimeClock, time);
+                Registration provided = files.provide();
+                try (provided) {
+                    return Optional.of(startAndFollow(spec, longest)).filter(WatchedProcess::hasStarted);
+                }
             } catch (IOException e) {
                 reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
                 return Optional.empty();
             }
-            try {
-                follow(process, longest);
+        }
+
+        private WatchedProcess startAndFollow(ProcessSpec spec, Duration longest) throws IOException {
+            WatchedProcess process = WatchedProcess.start(
+                    spec, runConfig.programLock(), budget.stop(), currentDeadlines(), uptimeClock, time);
+            try (WallClockAlarm alarm = new WallClockAlarm(Supervisor.this::wake, time)) {
+                follow(process, longest, alarm);
             } catch (RuntimeException | Error unexpected) {
                 kill(process);
                 throw unexpected;
             }
-            return Optional.of(process).filter(WatchedProcess::hasStarted);
+            return process;
         }
 
-        private void follow(WatchedProcess process, Duration longest) {
+        private void follow(WatchedProcess process, Duration longest, WallClockAlarm alarm) {
             wakeOnExit(process.process());
+            process.onEndOfWatchdog(Supervisor.this::wake);
             long end = time.nanoTime() + longest.toNanos();
             boolean timedOut = false;
             while (process.isAlive()) {
@@ -424,7 +433,9 @@ final class Supervisor implements PrimaryListener {
                 if (!mustStop(deadlines) && !timedOut) {
                     process.extendDeadlines(deadlines);
                     forward(process);
-                    pause(POLL_INTERVAL);
+                    Duration untilStop = process.guardedTime();
+                    alarm.ringIn(untilStop);
+                    pause(pauseBefore(min(untilStop, Duration.ofNanos(end - time.nanoTime()))));
                 } else {
                     stop(process);
                 }
@@ -432,6 +443,11 @@ final class Supervisor implements PrimaryListener {
             if (process.finish() && stopReason.isEmpty() && !timedOut) {
                 stopReason = "LEASE_ENDING";
             }
+        }
+
+        /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the watchdog in time. */
+        private Duration pauseBefore(Duration untilDeadline) {
+            return max(POLL_INTERVAL, min(REST_INTERVAL, untilDeadline.dividedBy(20)));
         }
 
         /**
@@ -509,38 +525,10 @@ final class Supervisor implements PrimaryListener {
             if (grantedEpoch.filter(epoch::equals).isEmpty()) {
                 return standbyReason.name();
             }
-            return deadlines.isTimeToStop(uptimeClock.hundredths()) ? "LEASE_ENDING" : "";
-        }
-    }
-
-    /**
-     * Estimate of the duration of a newly renewed lease, from periodic readings of its remaining time: only a renewal
-     * increases it.
-     *
-     * <p>The first lease of an epoch is not used: it counts from a check-in that may have waited for its response. After a
-     * pause in the readings a renewal may be noticed late: continue with a new estimate then.
-     */
-    static final class LeaseDurationEstimate {
-
-        private Optional<Lease> latest = Optional.empty();
-        private Optional<Duration> latestRenewal = Optional.empty();
-
-        void observe(Lease lease) {
-            Optional<Lease> before = latest.filter(seen -> seen.epoch().equals(lease.epoch()));
-            if (before.isEmpty()) {
-                latestRenewal = Optional.empty();
-            } else if (lease.remaining().compareTo(before.get().remaining()) > 0) {
-                latestRenewal = Optional.of(lease.remaining());
+            if (isJobGone(membership)) {
+                return "JOB_REMOVED";
             }
-            latest = Optional.of(lease);
-        }
-
-        /**
-         * Duration at the latest renewal, as the pool's settings may have changed since the one before. Empty if none
-         * was observed in this epoch.
-         */
-        Optional<Duration> latestRenewal() {
-            return latestRenewal;
+            return deadlines.isTimeToStop(uptimeClock.hundredths()) ? "LEASE_ENDING" : "";
         }
     }
 }

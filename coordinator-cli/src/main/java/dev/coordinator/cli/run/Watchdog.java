@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -90,6 +91,10 @@ final class Watchdog {
 
     boolean isAlive() {
         return process.isAlive();
+    }
+
+    void onExit(Runnable action) {
+        CompletableFuture<Void> unused = process.onExit().thenRunAsync(action);
     }
 
     boolean isWatching() {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,6 +40,8 @@ final class WatchedProcess {
 
     private static final Duration KILL_INTERVAL = Duration.ofMillis(100);
 
+    private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofMillis(200);
+
     private final Process process;
     private final Path lock;
     private final String startToken;
@@ -47,12 +50,14 @@ final class WatchedProcess {
     private final Duration toStop;
     private final UptimeClock uptimeClock;
     private final Time time;
+    private final Optional<CountDownLatch> output;
     private Watchdog watchdog;
     private long watchdogStarted;
     private StopDeadlines deadlines;
     private long watchedUntil;
     private Optional<String> sentStopSignal = Optional.empty();
     private boolean started;
+    private Runnable onEndOfWatchdog = () -> {};
 
     private WatchedProcess(
             Process process,
@@ -75,6 +80,7 @@ final class WatchedProcess {
         this.watchedUntil = deadlines.stopAt();
         this.record = ProcessGroupRecord.of(process.pid());
         record.write(lock, "");
+        this.output = spec.detachment().map(detachment -> detachment.connect(process));
         this.watchdog = newWatchdog();
     }
 
@@ -109,6 +115,7 @@ final class WatchedProcess {
                                 : ProcessBuilder.Redirect.from(
                                         Path.of("/dev/null").toFile()));
         InheritedProcessState.restoreEnvironment(builder.environment());
+        spec.detachment().ifPresent(detachment -> detachment.prepare(builder));
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         try {
@@ -163,6 +170,19 @@ final class WatchedProcess {
                     ? Math.min(deadlines.stopAt(), uptimeClock.hundredths() + MAX_UNWATCHED)
                     : deadlines.stopAt();
         }
+    }
+
+    /** Runs the action on another thread whenever a watchdog has ended, so that it can be replaced at once. */
+    synchronized void onEndOfWatchdog(Runnable action) {
+        onEndOfWatchdog = action;
+        watchdog.onExit(action);
+    }
+
+    /** Time until the watchdog stops the program; zero unless the program runs and a watchdog watches it. */
+    synchronized Duration guardedTime() {
+        return started && watchdog.isWatching()
+                ? Duration.ofMillis(10 * Math.max(0, deadlines.stopAt() - uptimeClock.hundredths()))
+                : Duration.ZERO;
     }
 
     /**
@@ -224,6 +244,8 @@ final class WatchedProcess {
         if (byClock.isEmpty()) {
             killLeftovers();
         }
+        // A process that has left the group may keep the pipe open.
+        output.ifPresent(end -> time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, end::await));
         try {
             ProcessGroupRecord.clear(lock);
         } catch (IOException e) {
@@ -268,6 +290,7 @@ final class WatchedProcess {
         }
         try {
             watchdog = newWatchdog();
+            watchdog.onExit(onEndOfWatchdog);
             sentStopSignal.ifPresent(signal -> watchdog.stop(signal, deadlines.killAt()));
             return true;
         } catch (IOException e) {

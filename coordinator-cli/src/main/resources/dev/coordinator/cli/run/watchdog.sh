@@ -109,11 +109,36 @@ outlive_coordctl() {
   exit 0
 }
 
+# Waits while the next deadline is more than two seconds away, and returns 0 with a command in `line`. The watchdog spends its life here.
+#
+# It can't sleep until the deadline, because the timeout of `read` stands still while the machine is suspended. Reading the uptime is its
+# main cost, so it does that once a second, and whenever the wall clock shows another second, as it does after a suspension.
+rest() {
+  local uptime second _ calm_until=$((term_at - ahead - 200))
+  while second=${EPOCHSECONDS:-unknown} && read -r uptime _ </proc/uptime; do
+    uptime=$((10#${uptime/./}))
+    ((uptime >= seen && uptime < calm_until)) || return 1
+    seen=$uptime
+    for _ in 1 2 3 4 5; do
+      IFS= read -r -t 0.2 line && return 0
+      (($? > 128 && !${#line})) || { carry=$line; return 1; }
+      [[ ${EPOCHSECONDS:-} == "$second" ]] || break
+    done
+  done
+  return 1
+}
+
 main() {
   local now=0 line='' carry='' pause next
   group='' stop_signal=TERM stop_time=0 term_at=0 kill_at=0 termed=0 asked=0 finishing=0 by=other
   exec 9<"$PRIMARY_GUARD_LOCK" && flock -s 9 || exit 1
   while :; do
+    line=''
+    if [[ -n $group && -z $carry ]] && ((!termed && !finishing)) && rest; then
+      # shellcheck disable=SC2086 # A list of words on purpose.
+      obey $line
+      continue
+    fi
     now
     pause=50
     # Pending commands come first: if the watchdog has started slowly, they contain later deadlines.

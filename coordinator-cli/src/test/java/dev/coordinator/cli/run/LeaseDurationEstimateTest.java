@@ -2,7 +2,6 @@ package dev.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.run.Supervisor.LeaseDurationEstimate;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import java.time.Duration;

@@ -234,7 +234,7 @@ class SupervisorTest {
                     return Optional.of(new Lease(EPOCH, left.get()));
                 });
         supervisor.onPrimary(EPOCH);
-        return CompletableFuture.supplyAsync(() -> supervisor.supervise(membership, () -> {}, () -> {}));
+        return CompletableFuture.supplyAsync(() -> supervisor.supervise(membership, () -> {}, () -> () -> {}));
     }
 
     private Supervisor supervisor(String script, Duration toStop, Time source) {

@@ -107,7 +107,7 @@ final class RunCheckpointsIT {
     }
 
     @Test
-    void missedRunIsMadeUpRepeatedAfterAnInterruptionAndRecordedWhileItIsStopped() throws Exception {
+    void missedRunIsMadeUpRepeatedAfterAnInterruptionAndRecordedWhenItEnds() throws Exception {
         long due = System.currentTimeMillis() / 1000 - 3_600;
         cluster.pool(pool, "60s");
         assertThat(http(
@@ -134,6 +134,14 @@ final class RunCheckpointsIT {
         awaitLine("second " + time);
         second.destroy();
         assertThat(second.waitFor()).isZero();
+        assertJob("interrupted"); // It was cut off, whatever its status is.
+
+        Process third = run("host", "echo \"third $COORDINATOR_DUE\"", schedule);
+        awaitLine("third " + time);
+        await("the next run in the log")
+                .until(() -> Files.readString(cluster.file("host.log")).contains("The next run is due at"));
+        third.destroy();
+        third.waitFor();
         assertJob("ok");
         assertThat(http("/metrics", "")).contains("coordinator_job_findings{kind=\"overdue\"} 0");
         assertThat(Files.readString(cluster.file("host.log")))

@@ -1,0 +1,175 @@
+package dev.coordinator.cli.run;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/**
+ * Program that the primary starts at its due times. It runs on the thread of the {@link Supervisor}; other threads may
+ * replace or remove it, which takes effect between two runs.
+ */
+final class ScheduledProgram {
+
+    /**
+     * How long the primary of a removed job waits before it deletes the record. A host that still has the job then begins
+     * a new record, and its clock must have passed the last due time by then.
+     */
+    static final Duration REMOVAL_DELAY = Duration.ofSeconds(5);
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    /** What the supervisor does for the schedule during one epoch as primary. */
+    interface Term {
+
+        /** Whether this instance may still start runs. */
+        boolean continues();
+
+        /** Whether a signal is ending coordctl. */
+        boolean isLast();
+
+        /** Pauses; an event ends the pause early. */
+        void rest(Duration longest);
+
+        /** Runs the program under a watchdog. Returns empty if it was not started. */
+        Optional<Exit> runToEnd(ProcessSpec program);
+
+        /** Waits for a write, which ends with the lease at the latest. Returns false if coordctl ends first. */
+        boolean awaitWrite(Future<?> write);
+    }
+
+    /** @param wasCutOff whether the program was asked to stop. Its work is then incomplete, whatever its status is */
+    record Exit(int status, boolean wasCutOff) {}
+
+    private record Version(JobDefinition definition, ProcessSpec program) {}
+
+    private final Consumer<String> reporter;
+    private final Time time;
+
+    /** Empty once the job was removed. */
+    private volatile Optional<Version> wanted;
+
+    private JobDefinition definition;
+    private JobRunner runner;
+    private boolean recordDeleted;
+    private boolean hasLeft;
+
+    ScheduledProgram(JobDefinition definition, ProcessSpec program, Consumer<String> reporter, Time time) {
+        this.reporter = reporter;
+        this.time = time;
+        this.wanted = Optional.of(new Version(definition, program));
+        this.definition = definition;
+        this.runner = new JobRunner(definition, reporter, time);
+    }
+
+    void replace(JobDefinition newDefinition, ProcessSpec program) {
+        wanted = Optional.of(new Version(newDefinition, program));
+    }
+
+    void remove() {
+        wanted = Optional.empty();
+    }
+
+    /** Whether the job was removed, and its record is deleted or in the care of another primary. It stays true. */
+    boolean mayLeave(Membership membership) {
+        hasLeft = hasLeft || recordDeleted || (wanted.isEmpty() && hasOtherPrimary(membership));
+        return hasLeft;
+    }
+
+    boolean hasLeft() {
+        return hasLeft;
+    }
+
+    private static boolean hasOtherPrimary(Membership membership) {
+        return membership
+                .primary()
+                .filter(primary ->
+                        !primary.instanceId().equals(membership.member().instanceId()))
+                .isPresent();
+    }
+
+    /** Runs the program at its due times. Returns the exit status if a signal has ended coordctl during a run. */
+    OptionalInt serve(Membership membership, Epoch epoch, Term term) {
+        boolean announced = false;
+        while (term.continues()) {
+            Optional<Version> version = wanted;
+            if (version.isEmpty()) {
+                deleteRecord(membership, epoch, term);
+                continue;
+            }
+            announced &= !adopt(version.get().definition());
+            Optional<Instant> due = settle(runner.advance(membership, epoch), term);
+            if (due.isPresent()) {
+                OptionalInt status = run(version.get().program(), due.get(), membership, epoch, term);
+                if (term.isLast() && !term.continues()) {
+                    return status;
+                }
+                announced = false;
+            } else if (!announced) {
+                announced = true;
+                reporter.accept("The next run is due at " + nextDueTime() + ".");
+            } else {
+                term.rest(SECOND.minusMillis(time.millis() % 1_000)); // Due times are whole seconds.
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    /** Returns whether the definition is a new one. */
+    private boolean adopt(JobDefinition latest) {
+        if (latest.equals(definition)) {
+            return false;
+        }
+        definition = latest;
+        runner = new JobRunner(latest, reporter, time);
+        return true;
+    }
+
+    private Instant nextDueTime() {
+        return Instant.ofEpochSecond(definition.schedule().after(time.instant().getEpochSecond()));
+    }
+
+    private OptionalInt run(ProcessSpec program, Instant due, Membership membership, Epoch epoch, Term term) {
+        reporter.accept("Starting the run for " + due + ".");
+        Optional<Exit> exit =
+                term.runToEnd(program.forLease(epoch.toString(), "SCHEDULED").with("COORDINATOR_DUE", due.toString()));
+        if (exit.isEmpty()) {
+            settle(runner.cancel(membership, epoch), term);
+            return OptionalInt.empty();
+        }
+        int status = exit.get().status();
+        if (exit.get().wasCutOff()) {
+            reporter.accept("The run for " + due + " was interrupted, status " + status + ".");
+        } else {
+            reporter.accept("The run for " + due + " exited with " + status + ".");
+            settle(runner.finish(membership, epoch, status), term);
+        }
+        return OptionalInt.of(status);
+    }
+
+    /** Without this, a removed job would be overdue for ever. */
+    private void deleteRecord(Membership membership, Epoch epoch, Term term) {
+        long start = time.nanoTime();
+        while (time.since(start).compareTo(REMOVAL_DELAY) < 0) {
+            term.rest(SECOND);
+            if (wanted.isPresent() || !term.continues()) {
+                return;
+            }
+        }
+        settle(membership.writeCheckpointsAsync(epoch, Map.of("job/" + definition.name(), "")), term);
+        recordDeleted = true;
+        reporter.accept("The job is no longer in the file, so its record was deleted.");
+    }
+
+    private Optional<Instant> settle(Future<?> write, Term term) {
+        return term.awaitWrite(write) ? runner.settle() : Optional.empty();
+    }
+}
