@@ -176,6 +176,22 @@ class PoolCommandsIT {
     }
 
     @Test
+    @RunsCommands("cron")
+    void aCrontabRunsUntilCtrlC() throws Exception {
+        String file = Files.writeString(cluster.file("ticks"), "# name: tick\n* * * * * * echo job runs\n")
+                .toString();
+
+        terminal.expectUntil(
+                "tick: job runs",
+                "tick: job runs",
+                "cron",
+                "--seconds",
+                "--id=a",
+                "--state-dir=" + cluster.state(),
+                file);
+    }
+
+    @Test
     @RunsCommands("pool delete")
     void aPoolIsDeletedAfterItsNameIsTyped() throws Exception {
         startPool("obsolete");

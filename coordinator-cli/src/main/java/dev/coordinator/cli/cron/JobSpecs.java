@@ -1,0 +1,105 @@
+package dev.coordinator.cli.cron;
+
+import dev.coordinator.cli.run.CronLine;
+import dev.coordinator.cli.run.Detachment;
+import dev.coordinator.cli.run.SupervisedJob.JobSpec;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.job.JobAnnouncement;
+import dev.coordinator.client.internal.job.JobDefinition;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Translation of the entries of a crontab into what the supervisor runs.
+ *
+ * @param host this instance in the pool of the hosts, whose name is the prefix of the jobs' pools
+ * @param accounts looks up a user; throws {@link IllegalArgumentException} if no job can run as that user
+ * @param output receives the name of a job and a line of its output
+ */
+record JobSpecs(
+        Member host,
+        Duration catchUp,
+        boolean repeatsInterrupted,
+        Function<String, Account> accounts,
+        BiConsumer<String, String> output) {
+
+    /**
+     * Last step before the job's shell. The crontab's PATH is set only here, because the steps before need their tools.
+     * Users such as nobody have no home directory, but a HOME that the crontab sets must exist.
+     */
+    private static final String START_SHELL = """
+            if [[ $1 == required || -d $HOME ]]; then cd -- "$HOME" || exit; else cd /; fi
+            (($# < 3)) || export PATH=$3
+            exec -- "$SHELL" -c "$2"
+            """;
+
+    /** @throws IllegalArgumentException if a job can't run on this host. The message names its line */
+    Map<String, JobSpec> of(Crontab crontab) {
+        Map<String, Account> known = new HashMap<>();
+        Map<String, JobSpec> specs = new LinkedHashMap<>();
+        crontab.jobs().forEach((name, entry) -> {
+            try {
+                specs.put(name, of(name, entry, entry.user().map(user -> known.computeIfAbsent(user, accounts))));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("line " + entry.line() + ": " + e.getMessage(), e);
+            }
+        });
+        return specs;
+    }
+
+    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account) {
+        JobDefinition definition =
+                new JobDefinition(name, entry.schedule(), catchUp, repeatsInterrupted, entry.scheduleText());
+        Map<String, String> environment = new TreeMap<>(Map.of("SHELL", "/bin/sh"));
+        account.ifPresent(
+                user -> environment.putAll(Map.of("HOME", user.home(), "LOGNAME", user.name(), "USER", user.name())));
+        environment.putAll(entry.variables());
+        List<String> command =
+                new ArrayList<>(account.map(Account::commandPrefix).orElse(List.of()));
+        String home = entry.variables().containsKey("HOME") ? "required" : "optional";
+        command.addAll(List.of("bash", "-p", "-c", START_SHELL, "cron", home, entry.command()));
+        Optional.ofNullable(environment.remove("PATH")).ifPresent(command::add);
+        boolean isOwnUser = account.filter(Account::isOther).isEmpty();
+        return new JobSpec(
+                JobAnnouncement.addTo(member(name), List.of(definition)),
+                definition,
+                command,
+                environment,
+                new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser));
+    }
+
+    /** Stands for a job that has left the file while coordctl was not running. It only deletes the job's record. */
+    JobSpec ofRemoved(String name) {
+        return new JobSpec(
+                member(name),
+                new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false),
+                List.of("false"),
+                Map.of(),
+                new Detachment("", line -> {}, false));
+    }
+
+    String pool(String name) {
+        return host.pool() + "/" + name;
+    }
+
+    /** Returns the name of the job whose pool this is; empty for a pool of something else. */
+    Optional<String> jobOf(String pool) {
+        return Optional.of(pool)
+                .filter(candidate -> candidate.startsWith(pool("")))
+                .map(candidate -> candidate.substring(pool("").length()))
+                .filter(name -> name.matches("[A-Za-z0-9._:-]{1,64}"));
+    }
+
+    private Member member(String name) {
+        return host.inPool(pool(name));
+    }
+}
