@@ -153,6 +153,12 @@ func (m Member) post(ctx context.Context, r *request) (*http.Request, error) {
 			return nil, err
 		}
 		call.Header.Set("Authorization", "Bearer "+token)
+	} else if m.ConnectionFile != "" {
+		file, err := readConnectionFile(m.ConnectionFile)
+		if err != nil {
+			return nil, err
+		}
+		call.Header.Set("Authorization", "Bearer "+file.token)
 	}
 	return call, nil
 }

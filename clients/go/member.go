@@ -63,6 +63,9 @@ type Member struct {
 	StateDir string
 	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
 	OnPrimaryChange func(primary *Primary)
+	// ConnectionFile is the path of a file of `coordctl setup`, with the nodes, the CA and a token; Nodes, CA and TokenFile
+	// replace its parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+	ConnectionFile string
 }
 
 // Work is what only the primary does. It must return soon after ctx is done. Pass the epoch, the fencing token, to
@@ -86,6 +89,10 @@ func (m Member) Run(ctx context.Context, work Work) error {
 func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	if m.Logger == nil {
 		m.Logger = log.Default()
+	}
+	m, err := m.withConnectionFile()
+	if err != nil {
+		return nil, err
 	}
 	list := strings.Join(m.Nodes, " ")
 	if list == "" {

@@ -82,6 +82,11 @@ export interface Attributes {
 }
 
 export interface MemberOptions extends Attributes {
+  /**
+   * Path of a file of `coordctl setup`, with the nodes, the CA and a token; `nodes`, `ca` and `tokenFile` replace its
+   * parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+   */
+  connectionFile?: string;
   /** URLs of the cluster, as a list or as one text. Default: the variable COORDINATOR_URLS. */
   nodes?: string | readonly string[];
   /** Work that doesn't call `lease.progress()` for this time must stop. The instance is unelectable until it has. */

@@ -54,7 +54,7 @@ function anchors(pem) {
 async function send(request, files, signal, connection = new Connection()) {
   const [ca, cert, key, token] = await Promise.all([
     ...[files.ca, files.certificate, files.key].map((file) => (file ? readFile(file) : undefined)),
-    files.tokenFile && readToken(files.tokenFile),
+    files.tokenFile ? readToken(files.tokenFile) : files.connectionFile?.token(),
   ]);
   const body = JSON.stringify(request.body);
   const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) };

@@ -7,6 +7,7 @@ const { setTimeout: sleep } = require('./builtins.js').timers;
 const { isDeepStrictEqual } = require('./builtins.js').util;
 const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
+const { connectionFileOf } = require('./connection-file.js');
 const { endpoints } = require('./endpoints.js');
 const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
@@ -25,7 +26,7 @@ const CHECK = 1_000; // ms; no wait is longer, because timers stop while the mac
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
-  'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir',
+  'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir', 'connectionFile',
 ];
 
 const SKIPPED = Symbol('SKIPPED'), STOPPED = Symbol('STOPPED');
@@ -71,10 +72,13 @@ class Member {
    * @param {MemberOptions} options
    */
   constructor(pool, instance, options = {}) {
-    const { nodes = [], ca, certificate, key, tokenFile, logger = standardError } = options;
+    const { nodes = [], certificate, key, tokenFile, logger = standardError } = options;
     const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false, leaseTtlMs, spread = false } = options;
     this.#name = `${pool}/${instance}`;
-    this.#nodes = endpoints(nodes, ca || certificate || key ? 'https' : 'http');
+    const hasNodes = [nodes].flat().some((text) => text);
+    const connectionFile = standalone === true ? undefined : connectionFileOf(options.connectionFile, hasNodes);
+    const ca = options.ca || connectionFile?.path;
+    this.#nodes = endpoints(connectionFile && !hasNodes ? connectionFile.urls : nodes, ca || certificate || key ? 'https' : 'http');
     if (!pool || !instance || !this.#nodes.length) {
       throw new TypeError('a member needs a pool, an instance and the URL of a node');
     }
@@ -120,7 +124,7 @@ class Member {
     if (stateDir && !standalone) {
       this.#state = new StateDirectory(stateDir, String(pool), String(instance), String(incarnation), this.#logger.warn);
     }
-    this.#files = { ca, certificate, key, tokenFile };
+    this.#files = { ca, certificate, key, tokenFile, connectionFile };
     this.#standalone = standalone ? standaloneNode(String(instance)) : null;
   }
 

@@ -11,6 +11,7 @@ from typing import Any, Callable, List, Optional, Tuple
 from urllib.parse import urlsplit
 
 from ._certificate import load_chain, withheld
+from ._connection_file import ConnectionFile
 from ._endpoints import is_socket, not_http, socket_path
 from ._state_machine import ConnectionClosed, Request
 
@@ -36,9 +37,10 @@ class Transport:
         key: Optional[str],
         token_file: Optional[str],
         tick: Callable[[], None] = lambda: None,
+        connection_file: Optional[ConnectionFile] = None,
     ):
         self._ca, self._certificate, self._key, self._token_file = ca, certificate, key, token_file
-        self._tick = tick
+        self._tick, self._connection_file = tick, connection_file
         self._connection: Optional[http.client.HTTPConnection] = None
         self._node, self._used = "", 0.0  # of that connection
         self._context: Optional[ssl.SSLContext] = None
@@ -67,6 +69,8 @@ class Transport:
         headers = {"Content-Type": "application/json"}
         if self._token_file:
             headers["Authorization"] = "Bearer " + read_token(self._token_file)
+        elif self._connection_file:
+            headers["Authorization"] = "Bearer " + self._connection_file.token()
         ends = time.monotonic() + request.timeout
         files = [Path(file).read_bytes() for file in (self._ca, self._certificate, self._key) if file]
         if files != self._files:

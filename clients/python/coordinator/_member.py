@@ -14,6 +14,7 @@ from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Ma
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
 from ._clock import LeaseClock
+from ._connection_file import connection_file_of
 from ._endpoints import endpoints
 from ._grant import Grant, StopReason
 from ._http import Transport
@@ -119,6 +120,9 @@ class Member:
     The instance holds the lease for as long as the body of the loop runs. If the body ends early, another instance takes
     over. Other threads than that of the `with` block may run the loop; the block ends when their work has stopped.
 
+    `connection_file` is the path of a file of `coordctl setup`, with the nodes, the CA and a token; `nodes`, `ca` and
+    `token_file` replace its parts. The default is the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+
     `nodes` are the URLs of the cluster, as a list or as one text; the default is the variable COORDINATOR_URLS.
 
     `ca`, `certificate`, `key` and `token_file` are paths of PEM files and of a file with an access token. They are read
@@ -154,8 +158,12 @@ class Member:
         lease_ttl: Optional[float] = None,
         spread: bool = False,
         ends_with_process: bool = False,
-        state_dir: "Union[str, os.PathLike[str], None]" = None
+        state_dir: "Union[str, os.PathLike[str], None]" = None,
+        connection_file: "Union[str, os.PathLike[str], None]" = None
     ):
+        connection = None if standalone is True else connection_file_of(connection_file, nodes)
+        if connection:
+            nodes, ca = nodes or connection.urls, ca or connection.path
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
         self._nodes = endpoints(nodes, "https" if ca or certificate or key else "http")
         if not pool or not instance or not self._nodes:
@@ -185,7 +193,7 @@ class Member:
         self._unelectable: Optional[str] = None  # until the `with` block begins
         self._clock = LeaseClock()
         self._transport: Union[Transport, StandaloneNode] = (
-            StandaloneNode(instance) if standalone else Transport(ca, certificate, key, token_file, self._tick)
+            StandaloneNode(instance) if standalone else Transport(ca, certificate, key, token_file, self._tick, connection)
         )
         self._lock = threading.RLock()  # guards the state machine
         self._changes = Changes()

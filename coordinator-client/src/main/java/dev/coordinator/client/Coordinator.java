@@ -107,6 +107,19 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
+     * Returns a builder that has the endpoints, the CA and the token of a connection file:
+     *
+     * <pre>{@code
+     * Coordinator coordinator = Coordinator.to(ConnectionFile.fromEnvironment()).connect();
+     * }</pre>
+     *
+     * @throws IllegalArgumentException if the CA's certificate in the file is damaged
+     */
+    public static CoordinatorBuilder to(ConnectionFile file) {
+        return to(file.endpoints()).tls(file.tls()).token(file.token());
+    }
+
+    /**
      * Joins a pool without a listener: for applications that call {@link Membership#isPrimary()} or {@link
      * Membership#whilePrimary}.
      *

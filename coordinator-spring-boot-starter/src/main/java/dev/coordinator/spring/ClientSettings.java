@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.spring.SettingException.check;
 
+import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
@@ -27,20 +28,14 @@ final class ClientSettings {
     private ClientSettings() {}
 
     static Coordinator connect(CoordinatorProperties properties, Time time) {
-        if (properties.endpoints().isEmpty()) {
-            throw new SettingException(
-                    "coordinator.endpoints is missing.",
-                    "Set it to the nodes of the cluster, such as coordinator.endpoints=n1:7400,n2:7400,n3:7400. To"
-                            + " develop without a cluster, set coordinator.enabled=false.");
-        }
-        CoordinatorBuilder builder = check(
-                "coordinator.endpoints",
-                () -> Coordinator.to(Endpoint.parseAll(properties.endpoints().toArray(String[]::new))));
+        CoordinatorBuilder builder = builder(properties);
         check("coordinator.attempt-timeout", () -> builder.attemptTimeout(properties.attemptTimeout()));
         check(
                 "coordinator.stop-timeout",
                 () -> builder.closeTimeout(properties.stopTimeout().plus(RELEASE_TIMEOUT)));
-        check("coordinator.tls", () -> tls(properties.tls()).map(builder::tls));
+        check(
+                "coordinator.tls",
+                () -> tls(properties.tls(), properties.connectionFile()).map(builder::tls));
         if (!properties.tokenFile().isEmpty()) {
             ClientToken token =
                     check("coordinator.token-file", () -> ClientToken.inFile(Path.of(properties.tokenFile())));
@@ -50,7 +45,30 @@ final class ClientSettings {
         return ClientTime.set(builder, time).connect();
     }
 
-    private static Optional<ClientTls> tls(CoordinatorProperties.Tls files) {
+    /** Returns a builder with the endpoints, and with the CA and the token if there is a connection file. */
+    private static CoordinatorBuilder builder(CoordinatorProperties properties) {
+        Optional<ConnectionFile> file = text(properties.connectionFile())
+                .map(path -> check("coordinator.connection-file", () -> ConnectionFile.read(Path.of(path))));
+        if (properties.endpoints().isEmpty() && file.isEmpty()) {
+            throw new SettingException(
+                    "coordinator.endpoints is missing.",
+                    "Set it to the nodes of the cluster, such as coordinator.endpoints=n1:7400,n2:7400,n3:7400, or set"
+                            + " coordinator.connection-file. To develop without a cluster, set coordinator.enabled=false.");
+        }
+        CoordinatorBuilder builder = check(
+                "coordinator.endpoints",
+                () -> Coordinator.to(
+                        properties.endpoints().isEmpty()
+                                ? file.orElseThrow().endpoints()
+                                : Endpoint.parseAll(properties.endpoints().toArray(String[]::new))));
+        return file.map(found -> check(
+                        "coordinator.connection-file",
+                        () -> builder.tls(found.tls()).token(found.token())))
+                .orElse(builder);
+    }
+
+    /** @param connectionFile has the trusted CA, unless the settings name another; may be empty */
+    private static Optional<ClientTls> tls(CoordinatorProperties.Tls files, String connectionFile) {
         if (files.certificate().isEmpty() != files.key().isEmpty()) {
             throw new SettingException(
                     "Only one of coordinator.tls.certificate and coordinator.tls.key is set.",
@@ -60,7 +78,10 @@ final class ClientSettings {
         if (!files.enabled() && !hasFile) {
             return Optional.empty();
         }
-        ClientTls tls = files.ca().isEmpty() ? ClientTls.trustingThisJava() : ClientTls.trusting(Path.of(files.ca()));
+        ClientTls tls = text(files.ca())
+                .or(() -> text(connectionFile))
+                .map(ca -> ClientTls.trusting(Path.of(ca)))
+                .orElseGet(ClientTls::trustingThisJava);
         return Optional.of(
                 files.certificate().isEmpty() ? tls : tls.showing(Path.of(files.certificate()), Path.of(files.key())));
     }

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * start.
  *
  * @param enabled Whether to join the pool. If false, this instance always acts as primary: for local development only.
- * @param endpoints Nodes of the cluster, such as n1:7400,n2:7400,n3:7400. Required.
+ * @param endpoints Nodes of the cluster, such as n1:7400,n2:7400,n3:7400. Required without a connection file.
  * @param pool Pool whose instances share one primary. Default: spring.application.name.
  * @param instanceId Id of this instance, which stays the same after a restart. Default: host and port of the web
  *     server, or host and process id.
@@ -31,6 +31,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     endpoint. Not for applications whose child processes do the work.
  * @param stateDir Local directory that lets a restarted process end the lease of its dead predecessor. Needs an
  *     instance id that stays the same.
+ * @param connectionFile Connection file of coordctl setup, with the endpoints, the CA and a token. The settings
+ *     endpoints, tls and token-file replace its parts.
  */
 @ConfigurationProperties(prefix = "coordinator", ignoreUnknownFields = false)
 public record CoordinatorProperties(
@@ -48,12 +50,13 @@ public record CoordinatorProperties(
         @DefaultValue("0s") Duration leaseTtl,
         @DefaultValue("false") boolean spread,
         @DefaultValue("false") boolean endsWithProcess,
-        @DefaultValue("") String stateDir) {
+        @DefaultValue("") String stateDir,
+        @DefaultValue("") String connectionFile) {
 
     @ConstructorBinding
     public CoordinatorProperties {}
 
-    /** Creates settings without {@code endsWithProcess} and without a state directory. */
+    /** Creates settings without {@code endsWithProcess}, a state directory or a connection file. */
     public CoordinatorProperties(
             boolean enabled,
             List<String> endpoints,
@@ -83,6 +86,7 @@ public record CoordinatorProperties(
                 leaseTtl,
                 spread,
                 false,
+                "",
                 "");
     }
 

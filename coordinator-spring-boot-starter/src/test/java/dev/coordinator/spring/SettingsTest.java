@@ -85,6 +85,7 @@ final class SettingsTest {
                     coordinator.tls.ca=missing.crt     | coordinator.tls is wrong: missing.crt
                     coordinator.tls.certificate=a      | Only one of coordinator.tls.certificate and coordinator.tls.key
                     coordinator.token-file=missing.txt | coordinator.token-file is wrong: missing.txt: no such file
+                    coordinator.connection-file=none   | coordinator.connection-file is wrong: none: no such file
                     coordinator.state-dir=state        | coordinator.state-dir would have no effect
                     spring.application.name=           | neither coordinator.pool nor spring.application.name is set
                     """)

@@ -59,6 +59,7 @@ public final class CommandContext {
         GlobalOptions overridden = new GlobalOptions();
         overridden.endpoints = given.apply("--endpoints").orElse(options.endpoints);
         overridden.profile = given.apply("--profile").orElse(options.profile);
+        overridden.connection = given.apply("--connection").orElse(options.connection);
         overridden.ca = given.apply("--ca").orElse(options.ca);
         overridden.cert = given.apply("--cert").orElse(options.cert);
         overridden.key = given.apply("--key").orElse(options.key);

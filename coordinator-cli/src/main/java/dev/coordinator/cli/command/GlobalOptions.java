@@ -8,6 +8,16 @@ import picocli.CommandLine.ScopeType;
 public final class GlobalOptions {
 
     @Option(
+            names = "--connection",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            order = 99,
+            description = "Connection file of 'coordctl setup', with the endpoints, the CA and a token. Default: "
+                    + "COORDINATOR_CONNECTION_FILE, unless an option or variable names other endpoints.")
+    @Nullable
+    String connection;
+
+    @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT,...",
             scope = ScopeType.INHERIT,

@@ -2,6 +2,7 @@ package dev.coordinator.cli.command;
 
 import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.Profile.OptionValue;
+import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>One exception: if the command line names a profile, its endpoints and TLS settings precede {@code
  * COORDCTL_ENDPOINTS} and similar variables. {@code --profile staging} must not reach production because of a forgotten
  * variable.
+ *
+ * <p>A connection file comes directly after the command line, and then no variable or profile adds to the connection.
+ * So its token is never mixed with the endpoints or the CA of another cluster.
  */
 final class ResolvedOptions {
 
@@ -42,7 +47,10 @@ final class ResolvedOptions {
     private final Map<String, String> environment;
     private final Path home;
     private final Supplier<ChannelCredentials> channelCredentials = Suppliers.memoize(this::readCredentials);
+    private final Supplier<Optional<NamedConnection>> connection = Suppliers.memoize(this::readConnection);
     private @Nullable Profile profile;
+
+    private record NamedConnection(Path path, ConnectionFile file) {}
 
     ResolvedOptions(GlobalOptions options, Map<String, String> environment, Path home) {
         this.options = options;
@@ -82,6 +90,9 @@ final class ResolvedOptions {
     /** TLS settings; empty: plaintext. */
     Optional<ClientTls> tls() {
         Optional<OptionValue> ca = setting("--ca", options.ca, "COORDCTL_CA", Profile.CA)
+                .or(() -> connection
+                        .get()
+                        .map(named -> new OptionValue(named.path().toString(), "the connection file")))
                 .or(() -> Optional.of(endpointsSetting())
                         .filter(endpoints ->
                                 endpoints.value().toLowerCase(Locale.ROOT).contains("https://"))
@@ -129,6 +140,12 @@ final class ResolvedOptions {
      * @throws UsageException when the configured token can't be read
      */
     Optional<ClientToken> token() {
+        Optional<NamedConnection> named = connection.get();
+        if (named.isPresent()) {
+            return option("--token-file", options.tokenFile)
+                    .map(this::tokenFromFile)
+                    .or(() -> Optional.of(named.get().file().token()));
+        }
         return option("--token-file", options.tokenFile)
                 .or(() -> options.profile == null ? Optional.empty() : profile().setting(Profile.TOKEN_FILE))
                 .map(this::tokenFromFile)
@@ -191,10 +208,34 @@ final class ResolvedOptions {
 
     private OptionValue endpointsSetting() {
         return setting("--endpoints", options.endpoints, "COORDCTL_ENDPOINTS", Profile.ENDPOINTS)
+                .or(() -> connection
+                        .get()
+                        .map(named -> new OptionValue(
+                                named.file().endpoints().stream()
+                                        .map(Endpoint::toString)
+                                        .collect(Collectors.joining(",")),
+                                named.path().toString())))
                 .orElse(DEFAULT_ENDPOINTS);
     }
 
+    /** The variable counts only if nothing else says where to connect, except the default profile. */
+    private Optional<NamedConnection> readConnection() {
+        boolean namesOtherNodes = option("--endpoints", options.endpoints).isPresent()
+                || variable("COORDCTL_ENDPOINTS").isPresent()
+                || ((options.profile != null || variable("COORDCTL_PROFILE").isPresent())
+                        && profile().setting(Profile.ENDPOINTS).isPresent());
+        return option("--connection", options.connection)
+                .or(() -> namesOtherNodes ? Optional.empty() : variable(ConnectionFile.VARIABLE))
+                .map(given -> {
+                    Path file = path(given);
+                    return new NamedConnection(file.toAbsolutePath(), parsed(given, text -> ConnectionFile.read(file)));
+                });
+    }
+
     private Optional<OptionValue> setting(String name, @Nullable String given, String variable, String key) {
+        if (connection.get().isPresent()) {
+            return option(name, given);
+        }
         Optional<OptionValue> named =
                 options.profile == null ? Optional.empty() : profile().setting(key);
         boolean elsewhere =

@@ -21,7 +21,16 @@ final class EnvironmentSource {
      * clients/examples.
      */
     private static final Set<String> FOREIGN_VARIABLES = Stream.of(
-                    "JAVA_OPTS", "COMPILER", "ARCHIVE", "POOL", "INSTANCE", "EPOCH", "REASON", "TOKEN_FILE", "URLS")
+                    "JAVA_OPTS",
+                    "COMPILER",
+                    "ARCHIVE",
+                    "POOL",
+                    "INSTANCE",
+                    "EPOCH",
+                    "REASON",
+                    "TOKEN_FILE",
+                    "URLS",
+                    "CONNECTION_FILE")
             .map(PREFIX::concat)
             .collect(Collectors.toUnmodifiableSet());
 

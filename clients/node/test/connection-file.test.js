@@ -1,0 +1,41 @@
+// The connection file of `coordctl setup`.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { Member } from '../index.js';
+import { connectionFileOf } from '../lib/connection-file.js';
+
+const TEXT = '# orders\nurls = https://n1:7402\ntoken = secret\n-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n';
+const folder = mkdtempSync(join(tmpdir(), 'connection-'));
+const connectionFile = join(folder, 'orders.connection');
+after(() => rmSync(folder, { recursive: true }));
+
+test('a file as Windows saves it is read again for its token', async () => {
+  writeFileSync(connectionFile, TEXT);
+  const file = connectionFileOf(connectionFile, false);
+  writeFileSync(connectionFile, `\uFEFF${TEXT.replace('secret', 'newer').replaceAll('\n', '\r\n')}`);
+  assert.deepEqual([file?.urls, await file?.token()], ['https://n1:7402', 'newer']);
+});
+
+test('an incomplete file is named without its token', () => {
+  for (const part of ['urls', 'token', 'END']) {
+    writeFileSync(connectionFile, TEXT.replace(part, 'x'));
+    assert.throws(() => new Member('orders', 'a', { connectionFile }), /^(?!.*secret).*orders.connection is not a complete/);
+  }
+});
+
+test('the token of the variable is not sent to other nodes', () => {
+  writeFileSync(connectionFile, TEXT);
+  Object.assign(process.env, { COORDINATOR_CONNECTION_FILE: connectionFile, COORDINATOR_URLS: '' });
+  assert.ok(connectionFileOf(undefined, false));
+  assert.equal(connectionFileOf(undefined, true), undefined);
+  process.env.COORDINATOR_URLS = 'other:7402';
+  assert.equal(connectionFileOf(undefined, false), undefined);
+});
+
+test('the token is not sent in plaintext', () => {
+  writeFileSync(connectionFile, TEXT);
+  assert.throws(() => new Member('orders', 'a', { connectionFile, nodes: 'http://balancer:7402' }), /https:\/\/HOST:PORT/);
+});

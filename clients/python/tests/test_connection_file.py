@@ -1,0 +1,43 @@
+"""The connection file of `coordctl setup`."""
+
+import os
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from coordinator import Member
+from coordinator._connection_file import VARIABLE, ConnectionFile, connection_file_of
+
+TEXT = "# orders\nurls = https://n1:7402\ntoken = secret\n-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n"
+
+
+class ConnectionFileTest(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.path = Path(folder.name, "orders.connection")
+        self.path.write_text(TEXT)
+
+    def test_file_as_windows_saves_it_is_read_again_for_its_token(self) -> None:
+        file = ConnectionFile(self.path)
+        self.path.write_bytes(TEXT.replace("secret", "newer").replace("\n", "\r\n").encode("utf-8-sig"))
+        self.assertEqual((file.urls, file.token()), ("https://n1:7402", "newer"))
+
+    def test_incomplete_file_is_named_without_its_token(self) -> None:
+        for part in ("urls", "token", "END"):
+            self.path.write_text(TEXT.replace(part, "x"))
+            with self.assertRaisesRegex(ValueError, "orders.connection is not a complete") as raised:
+                Member("orders", "a", connection_file=self.path)
+            self.assertNotIn("secret", str(raised.exception))
+
+    def test_token_of_the_variable_is_not_sent_to_other_nodes(self) -> None:
+        with mock.patch.dict(os.environ, {VARIABLE: str(self.path), "COORDINATOR_URLS": ""}):
+            self.assertIsNotNone(connection_file_of(None, None))
+            self.assertIsNone(connection_file_of(None, "other:7402"))
+            os.environ["COORDINATOR_URLS"] = "other:7402"
+            self.assertIsNone(connection_file_of(None, None))
+
+    def test_token_is_not_sent_in_plaintext(self) -> None:
+        with self.assertRaisesRegex(ValueError, "https://HOST:PORT"):
+            Member("orders", "a", "http://balancer:7402", connection_file=self.path)
