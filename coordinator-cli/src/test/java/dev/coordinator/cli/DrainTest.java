@@ -200,6 +200,16 @@ class DrainTest {
     }
 
     @Test
+    void aJobThatIsAboutToStartCountsAsRunning() {
+        pools.add("backup", "a1", "b1");
+        pools.startJob("backup", "nightly").setResult(JobResult.JOB_RESULT_OK).setStartsSoon(true);
+
+        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
     void aJobIsSparedEvenIfTheNodeIsTooOldToKnowOfIt() {
         pools.add("backup", "a1", "b1");
         pools.startJob("backup", "nightly");

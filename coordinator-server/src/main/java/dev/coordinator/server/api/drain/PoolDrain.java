@@ -91,7 +91,7 @@ final class PoolDrain {
     private DrainStep.Builder switchOver(String to, boolean interruptsJobs) {
         String move = "switch over to " + to + ", then cordon " + few(ids(open));
         Optional<String> job = pool.getJobsList().stream()
-                .filter(each -> each.getResult() == JobResult.JOB_RESULT_RUNNING)
+                .filter(each -> each.getResult() == JobResult.JOB_RESULT_RUNNING || each.getStartsSoon())
                 .map(Job::getName)
                 .findFirst();
         DrainStep.Builder step;
