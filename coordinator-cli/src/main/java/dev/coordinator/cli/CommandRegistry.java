@@ -16,6 +16,7 @@ import dev.coordinator.cli.bench.WatcherBenchCommand;
 import dev.coordinator.cli.bundle.BundleCommand;
 import dev.coordinator.cli.bundle.DebugCommand;
 import dev.coordinator.cli.certs.CertsCommand;
+import dev.coordinator.cli.certs.SetupCommand;
 import dev.coordinator.cli.certs.TokenCommand;
 import dev.coordinator.cli.cluster.AddNodeCommand;
 import dev.coordinator.cli.cluster.ClusterCommand;
@@ -174,6 +175,7 @@ final class CommandRegistry {
                         new FailoverBenchCommand(),
                         new WatcherBenchCommand(),
                         new BenchCleanCommand()));
+        factories.put("setup", SetupCommand::new);
         factories.put("certs", CertsCommand::new);
         factories.put("token", TokenCommand::new);
         factories.put("completion", CompletionCommand::new);

@@ -77,8 +77,8 @@ final class TutorialIT {
                 .doesNotContain("```", "<!-- tutorial");
         List<Step> steps = STEP.matcher(page)
                 .results()
-                .map(found -> new Step(
-                        found.group(1) != null, found.group(2), found.group(3) == null ? "" : found.group(3)))
+                .map(found ->
+                        new Step(found.group(1) != null, found.group(2), found.group(3) == null ? "" : found.group(3)))
                 .toList();
         assertThat(steps).isNotEmpty();
         return steps;
@@ -128,7 +128,8 @@ final class TutorialIT {
     private static List<String> comparableLines(String output) {
         List<String> lines = new ArrayList<>();
         for (String line : output.lines().toList()) {
-            lines.add(MEASURED.matcher(line).replaceAll("#").replaceAll(" +", " ").strip());
+            lines.add(
+                    MEASURED.matcher(line).replaceAll("#").replaceAll(" +", " ").strip());
         }
         return lines;
     }

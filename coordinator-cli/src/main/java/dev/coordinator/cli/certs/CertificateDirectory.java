@@ -15,6 +15,7 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -59,8 +60,23 @@ final class CertificateDirectory {
         }
     }
 
-    /** @throws IOException if the authority is missing or invalid */
-    CertificateAuthority authority() throws IOException {
+    /** @throws IOException if the authority is missing, invalid or not valid now */
+    CertificateAuthority validAuthority(Instant now) throws IOException {
+        CertificateAuthority authority = authority();
+        Path file = certificate(AUTHORITY);
+        if (!now.isBefore(authority.end())) {
+            throw new IOException("the authority " + file + " expired at " + authority.end()
+                    + ". Create a new one in another directory: see docs/operate/tls.md");
+        }
+        Instant start = authority.certificate().getNotBefore().toInstant();
+        if (now.isBefore(start)) {
+            throw new IOException(
+                    "the authority " + file + " is not valid before " + start + ". Check this machine's clock");
+        }
+        return authority;
+    }
+
+    private CertificateAuthority authority() throws IOException {
         requireAuthority();
         X509Certificate certificate = read(certificate(AUTHORITY));
         try {

@@ -166,8 +166,7 @@ public final class CertsCommand extends CliCommand {
         directory.create();
         CertificateAuthority authority;
         if (directory.has(CertificateDirectory.AUTHORITY)) {
-            authority = directory.authority();
-            requireValid(authority, authorityFile, now);
+            authority = directory.validAuthority(now);
         } else {
             authority = CertificateAuthority.create(authorityName, now, Duration.ofDays(authorityDays));
             directory.write(CertificateDirectory.AUTHORITY, authority.certificate(), authority.key(), false);
@@ -199,18 +198,6 @@ public final class CertsCommand extends CliCommand {
             result.with("shortenedTo", end.toString());
         }
         context.printIfJson(result.build());
-    }
-
-    private static void requireValid(CertificateAuthority authority, Path file, Instant now) throws IOException {
-        if (!now.isBefore(authority.end())) {
-            throw new IOException("the authority " + file + " expired at " + authority.end()
-                    + ". Create a new one in another directory: see docs/operate/tls.md");
-        }
-        Instant start = authority.certificate().getNotBefore().toInstant();
-        if (now.isBefore(start)) {
-            throw new IOException(
-                    "the authority " + file + " is not valid before " + start + ". Check this machine's clock");
-        }
     }
 
     private static Struct json(CertificateDirectory directory, CertificateSubject subject) {

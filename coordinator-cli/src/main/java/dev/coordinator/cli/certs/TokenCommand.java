@@ -1,6 +1,5 @@
 package dev.coordinator.cli.certs;
 
-import com.google.common.hash.Hashing;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
@@ -11,8 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,11 +29,6 @@ import picocli.CommandLine.Option;
             "  coordctl pools --token-file ops.token"
         })
 public final class TokenCommand extends CliCommand {
-
-    private static final int RANDOM_BYTES = 32;
-
-    /** Prefix by which a leaked token can be recognized. */
-    private static final String PREFIX = "coord_";
 
     @Option(
             names = "--out",
@@ -62,12 +54,12 @@ public final class TokenCommand extends CliCommand {
             if (out != null) {
                 throw new UsageException("--of and --out can't be used together.");
             }
-            printHash("", hash(read(file)));
+            printHash("", AccessTokens.hash(read(file)));
             return ExitStatus.OK.code();
         }
-        String token = newToken();
+        String token = AccessTokens.create();
         if (out == null) {
-            printHash(token, hash(token));
+            printHash(token, AccessTokens.hash(token));
             return ExitStatus.OK.code();
         }
         return write(out, token);
@@ -84,7 +76,7 @@ public final class TokenCommand extends CliCommand {
             context.printError(file + " could not be written: " + failed.getMessage() + ".");
             return ExitStatus.FAILED.code();
         }
-        file.report(() -> printHash("", hash(token)));
+        file.report(() -> printHash("", AccessTokens.hash(token)));
         return ExitStatus.OK.code();
     }
 
@@ -108,15 +100,5 @@ public final class TokenCommand extends CliCommand {
             context.print("token: " + token);
         }
         context.print("- hash: " + hash);
-    }
-
-    private static String newToken() {
-        byte[] random = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(random);
-        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-    }
-
-    private static String hash(String token) {
-        return "sha256:" + Hashing.sha256().hashString(token, StandardCharsets.UTF_8);
     }
 }

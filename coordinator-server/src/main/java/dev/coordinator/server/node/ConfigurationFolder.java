@@ -109,6 +109,18 @@ final class ConfigurationFolder {
      * @param replaces whether a configuration exists that the operator has written or changed
      */
     void write(ConfigurationText text, boolean replaces, NodeUser user, PrintWriter out) throws IOException {
+        writeCopies(user, out);
+        Path file = target(configFile);
+        byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
+        if (!replaces) {
+            DurableFiles.writeAtomically(file, content, "rw-r--r--");
+        } else if (keepPrevious("configuration, with its comments,", file, content, out)) {
+            rewrite(file, content);
+        }
+    }
+
+    /** Writes the certificates and access rules that were added. */
+    void writeCopies(NodeUser user, PrintWriter out) throws IOException {
         for (PendingFile each : pending) {
             // A link may lead to the source, or to the files of a tool that renews them.
             if (Files.exists(each.file())
@@ -122,13 +134,6 @@ final class ConfigurationFolder {
             createFolder(Objects.requireNonNull(each.file().getParent()));
             DurableFiles.writeAtomically(each.file(), each.content(), each.permissions());
             user.own(each.file());
-        }
-        Path file = target(configFile);
-        byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
-        if (!replaces) {
-            DurableFiles.writeAtomically(file, content, "rw-r--r--");
-        } else if (keepPrevious("configuration, with its comments,", file, content, out)) {
-            rewrite(file, content);
         }
     }
 
@@ -166,7 +171,7 @@ final class ConfigurationFolder {
         DurableFiles.replace(file, unfinished);
     }
 
-    private static void createFolder(Path directory) throws IOException {
+    static void createFolder(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             createFolder(Objects.requireNonNull(directory.getParent()));
             Files.createDirectories(directory);

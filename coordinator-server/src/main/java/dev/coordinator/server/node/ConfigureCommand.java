@@ -63,7 +63,7 @@ import picocli.CommandLine;
 final class ConfigureCommand implements Callable<Integer> {
 
     /** The file that the systemd unit names. */
-    private static final Path DEFAULT_CONFIG_FILE = Path.of("/etc/coordinator/coordinator.yaml");
+    static final Path DEFAULT_CONFIG_FILE = Path.of("/etc/coordinator/coordinator.yaml");
 
     /** Data directory of the configuration that the Linux packages install. */
     private static final Path INSTALLED_DATA = Path.of("/var/lib/coordinator/local");
@@ -153,9 +153,33 @@ final class ConfigureCommand implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
+    private record Configured(NodeConfiguration configuration, boolean hasNewData) {}
+
+    /** Configures a node as part of another command, which then says how to start it. */
+    static void runFor(CommandLine.Model.CommandSpec other, List<String> options)
+            throws IOException, InterruptedException {
+        ConfigureCommand command = CommandLine.populateCommand(new ConfigureCommand(), options.toArray(String[]::new));
+        command.spec = other;
+        command.configure();
+    }
+
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
+        Configured result = configure();
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("Start the node: "
+                + (file.toAbsolutePath().equals(DEFAULT_CONFIG_FILE)
+                        ? "systemctl restart coordinator-server"
+                        : "coordinator-server --config " + file.toAbsolutePath()));
+        if (join) {
+            out.println((result.hasNewData() ? "Then add it: " : "If it is not in the cluster yet: ")
+                    + JoinCommand.addCommand(result.configuration()));
+        }
+        return ServerExitStatus.OK;
+    }
+
+    private Configured configure() throws IOException, InterruptedException {
         requireConsistentOptions();
         Path configFile = file.toAbsolutePath();
         ConfigurationFolder files = new ConfigurationFolder(configFile, overwrite);
@@ -181,7 +205,7 @@ final class ConfigureCommand implements Callable<Integer> {
 
         // The check uses the given files, because their copies are written only if it passes.
         setNode(text, directory, ids.get(0), nodes);
-        given.ifPresent(folder -> setTls(text, folder));
+        given.ifPresent(folder -> setTls(text, folder, node));
         Optional.ofNullable(access).ifPresent(source -> setAccess(text, source.toAbsolutePath()));
         NodeConfiguration draft = files.load(text, ServerCommand.environmentOf(spec));
         text.set("cluster.id", clusterIdOfRunningNodes(draft, requireFiles(draft), ids));
@@ -189,7 +213,7 @@ final class ConfigureCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         boolean isNew = createData(loaded, out);
 
-        certificates.ifPresent(folder -> setTls(text, folder));
+        certificates.ifPresent(folder -> setTls(text, folder, node));
         rules.ifPresent(copy -> setAccess(text, copy));
         files.write(text, replaces, user, out);
         if (!replaces
@@ -204,15 +228,7 @@ final class ConfigureCommand implements Callable<Integer> {
             out.println("This node has a new address, which the cluster must learn: coordctl cluster move, or if most"
                     + " nodes move, coordinator-server readdress --config " + configFile);
         }
-        out.println("Start the node: "
-                + (configFile.equals(DEFAULT_CONFIG_FILE)
-                        ? "systemctl restart coordinator-server"
-                        : "coordinator-server --config " + configFile));
-        if (join) {
-            out.println(
-                    (isNew ? "Then add it: " : "If it is not in the cluster yet: ") + JoinCommand.addCommand(loaded));
-        }
-        return ServerExitStatus.OK;
+        return new Configured(loaded, isNew);
     }
 
     private void requireConsistentOptions() throws CommandException {
@@ -296,7 +312,7 @@ final class ConfigureCommand implements Callable<Integer> {
     }
 
     /** @param folder contains the files that {@code coordctl certs pki} creates */
-    private void setTls(ConfigurationText text, Path folder) {
+    static void setTls(ConfigurationText text, Path folder, String node) {
         for (String listener : List.of("api", "raft")) {
             text.set(listener + ".tls.certificate", folder.resolve(node + ".crt"));
             text.set(listener + ".tls.key", folder.resolve(node + ".key"));
@@ -317,7 +333,7 @@ final class ConfigureCommand implements Callable<Integer> {
     }
 
     /** Whether the file is still the one of the Linux packages. */
-    private static boolean isAsInstalled(Path configFile) throws IOException {
+    static boolean isAsInstalled(Path configFile) throws IOException {
         try (InputStream installed =
                 Objects.requireNonNull(ConfigureCommand.class.getResourceAsStream("single-node.yaml"))) {
             return Arrays.equals(installed.readAllBytes(), Files.readAllBytes(configFile));

@@ -30,7 +30,7 @@ record NodeUser(UserPrincipal user, GroupPrincipal group, Path existing) {
         return new NodeUser(owner.owner(), owner.group(), above);
     }
 
-    private static boolean runsAsRoot() {
+    static boolean runsAsRoot() {
         return ROOT.equals(System.getProperty("user.name"));
     }
 

@@ -25,6 +25,7 @@ import picocli.CommandLine;
         sortOptions = false,
         description = "Run one node of a coordinator cluster until SIGTERM or Ctrl-C.",
         subcommands = {
+            InstallCommand.class,
             ConfigureCommand.class,
             BootstrapCommand.class,
             JoinCommand.class,
@@ -37,8 +38,9 @@ import picocli.CommandLine;
         },
         footer = {
             "",
-            "New cluster: `coordinator-server configure --help`. With your own configuration,",
-            "once on every node, with the same cluster.id and nodes:",
+            "New cluster: `coordctl setup`, and then `coordinator-server install` on every",
+            "node. With your own certificates: `coordinator-server configure --help`.",
+            "With your own configuration, on every node, with the same cluster.id and nodes:",
             "  coordinator-server bootstrap --config FILE",
             "  coordinator-server --config FILE",
             "",

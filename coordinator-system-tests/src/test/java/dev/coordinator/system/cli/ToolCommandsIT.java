@@ -91,11 +91,14 @@ class ToolCommandsIT {
     }
 
     @Test
-    @RunsCommands({"debug bundle", "certs", "token"})
+    @RunsCommands({"debug bundle", "certs", "token", "setup"})
     void filesAreWritten() {
         terminal.expect(0, "bundle\\.zip", "debug", "bundle", "--out", path("bundle.zip"));
         terminal.expect(0, "ops\\.crt", "certs", path("pki"), "--node", "n1=n1.example", "--client", "ops");
         terminal.expect(0, "hash: sha256:[0-9a-f]{64}", "token", "--out", path("token"));
+        // It prints commands to be copied, which are not wrapped.
+        String[] setup = {"setup", path("prod"), "--node", "n1.example"};
+        terminal.check(cli.runOnTerminal(160, setup), 0, "install n1\\.node", setup);
     }
 
     @Test

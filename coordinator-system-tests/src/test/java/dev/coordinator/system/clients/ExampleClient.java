@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The programs of clients/examples, and how to run each. All but that of bash use the packages in clients. */
@@ -65,12 +66,17 @@ enum ExampleClient {
 
         static Instance start(List<String> command, Path output, String urls, List<String> arguments)
                 throws IOException {
+            return start(command, output, Map.of("COORDINATOR_URLS", urls), arguments);
+        }
+
+        static Instance start(List<String> command, Path output, Map<String, String> variables, List<String> arguments)
+                throws IOException {
             List<String> whole = new ArrayList<>(command);
             whole.addAll(arguments);
             ProcessBuilder builder = new ProcessBuilder(whole)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-            builder.environment().put("COORDINATOR_URLS", urls);
+            builder.environment().putAll(variables);
             builder.environment().put("TMPDIR", output.resolveSibling("").toString());
             return new Instance(output, builder.start());
         }

@@ -1,0 +1,144 @@
+package dev.coordinator.common.text;
+
+import dev.coordinator.common.text.YamlParser.YamlNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that one node needs, in one YAML file. {@code coordctl setup} writes it, and {@code coordinator-server install}
+ * reads it.
+ *
+ * @param revision grows with each change of the operator's folder, so that an older file doesn't undo a newer one
+ * @param cluster the nodes with which this one starts, as {@code ID=HOST:PORT,...}
+ * @param joins whether the node enters a running cluster
+ * @param access the access rules, as YAML
+ */
+public record NodeFile(
+        String node,
+        String clusterId,
+        int revision,
+        String cluster,
+        boolean joins,
+        int httpPort,
+        String caCertificate,
+        String certificate,
+        String key,
+        String access) {
+
+    private static final String FORMAT = "1";
+
+    /** The last key, whose absence shows that a copy was cut off. */
+    private static final String END = "end_of_file";
+
+    /** The content of the file. */
+    public String text() {
+        return """
+                # Node file of %s. It contains the node's private key: keep it secret.
+                # On the node's machine: sudo coordinator-server install %s.node
+                node_file_format: %s
+                node: "%s"
+                cluster_id: "%s"
+                revision: %s
+                cluster: "%s"
+                joins: %s
+                http_port: %s
+                """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, httpPort)
+                + block("ca_certificate", caCertificate)
+                + block("certificate", certificate)
+                + block("key", key)
+                + block("access", access)
+                + END + ": true\n";
+    }
+
+    private static String block(String name, String text) {
+        return name + ": |\n" + text.indent(2);
+    }
+
+    /**
+     * Reads the content of a file.
+     *
+     * @throws IllegalArgumentException if it is no complete node file; the message continues the file's name, and
+     *     quotes nothing of the content
+     */
+    public static NodeFile parse(String text) {
+        Map<String, String> values = values(text);
+        if (!values.containsKey("node_file_format")) {
+            throw new IllegalArgumentException(
+                    "is not a node file. Copy NODE.node from the folder of `coordctl setup`");
+        }
+        if (!FORMAT.equals(values.get("node_file_format"))) {
+            throw new IllegalArgumentException("was written by a newer release. Install that release first");
+        }
+        String unused = require(values, END);
+        return new NodeFile(
+                name(values, "node"),
+                require(values, "cluster_id"),
+                number(values, "revision"),
+                require(values, "cluster"),
+                require(values, "joins").equals("true"),
+                number(values, "http_port"),
+                require(values, "ca_certificate"),
+                require(values, "certificate"),
+                require(values, "key"),
+                require(values, "access"));
+    }
+
+    private static Map<String, String> values(String text) {
+        List<String> places = new ArrayList<>();
+        Optional<YamlNode> document = YamlParser.parse("line", text, new YamlParser.Mistakes() {
+            @Override
+            public void addAt(String location, String what) {
+                places.add(location.replaceFirst(":", " "));
+            }
+
+            @Override
+            public void suspect(String location, String what) {}
+        });
+        if (!places.isEmpty() && text.contains("node_file_format")) {
+            throw new IllegalArgumentException("is damaged at " + places.get(0) + ". Copy it again");
+        }
+        Map<String, String> values = new HashMap<>();
+        if (document.orElse(null) instanceof YamlNode.Mapping mapping) {
+            for (YamlNode.MappingEntry entry : mapping.entries()) {
+                if (entry.value() instanceof YamlNode.Scalar scalar) {
+                    values.put(entry.name(), scalar.text());
+                }
+            }
+        }
+        return values;
+    }
+
+    private static String require(Map<String, String> values, String name) {
+        String value = values.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("is incomplete: '" + name + "' is missing. Copy it again");
+        }
+        return value;
+    }
+
+    /** A value that becomes part of file names. */
+    private static String name(Map<String, String> values, String name) {
+        return matching(values, name, "[A-Za-z0-9][A-Za-z0-9._-]*", "a name");
+    }
+
+    private static int number(Map<String, String> values, String name) {
+        return Integer.parseInt(matching(values, name, "[0-9]{1,9}", "a number"));
+    }
+
+    private static String matching(Map<String, String> values, String name, String pattern, String kind) {
+        String value = require(values, name);
+        if (!value.matches(pattern)) {
+            throw new IllegalArgumentException("is damaged: '" + name + "' must be " + kind + ". Copy it again");
+        }
+        return value;
+    }
+
+    /** Omits the key, which is secret. */
+    @Override
+    public String toString() {
+        return "NodeFile[" + node + "]";
+    }
+}

@@ -1,0 +1,133 @@
+package dev.coordinator.system.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.cli.CliRunner;
+import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.testing.FreePorts;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A node that {@code setup} and {@code install} have made, and clients that have only their connection file. */
+class ConnectionFileIT {
+
+    @TempDir
+    private static Path folder;
+
+    private static ServerProcess node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        setUpAndInstall(
+                "--node", "127.0.0.1:" + FreePorts.drawConsecutive(3), "--app", "orders", "--reader", "monitor");
+        node = ServerProcess.start(folder.resolve("etc/coordinator.yaml"), folder.resolve("node.log"));
+        await("the node serves").until(() -> coordctl("admin", "pools").status() == 0);
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        node.kill();
+    }
+
+    private static void setUpAndInstall(String... options) throws IOException {
+        CliRunner.Result setup =
+                run(Stream.concat(Stream.of("setup", folder.resolve("prod").toString()), Stream.of(options)));
+        assertThat(setup.status()).as(setup.err()).isZero();
+        Path log = folder.resolve("install.log");
+        int status = CommandRun.logged(
+                log,
+                "install",
+                folder.resolve("prod/n1.node").toString(),
+                "--config=" + folder.resolve("etc/coordinator.yaml"),
+                "--data=" + folder.resolve("data"));
+        assertThat(status).as(Files.readString(log)).isZero();
+    }
+
+    private static Path file(String caller) {
+        return folder.resolve("prod").resolve(caller + ".connection");
+    }
+
+    private static CliRunner.Result coordctl(String caller, String... arguments) {
+        return run(Stream.concat(
+                Stream.of("--connection", file(caller).toString(), "--timeout", "30s"), Stream.of(arguments)));
+    }
+
+    private static CliRunner.Result run(Stream<String> arguments) {
+        return new CliRunner().withTime(Time.system()).run(arguments.toArray(String[]::new));
+    }
+
+    @Test
+    void theJavaClientBecomesPrimary() {
+        try (Coordinator coordinator =
+                Coordinator.to(ConnectionFile.read(file("orders"))).connect()) {
+            Membership membership = coordinator.join(Member.of("orders", "java"));
+
+            await("the client is primary").until(membership::isPrimary);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "NODE", "GO"})
+    void theVariableIsEnoughForTheOtherClients(ExampleClient client) throws Exception {
+        ExampleClient.Instance instance = ExampleClient.Instance.start(
+                client.command(folder),
+                folder.resolve(client + ".log"),
+                Map.of(ConnectionFile.VARIABLE, file("orders").toString()),
+                List.of("orders/" + client, "a"));
+        try {
+            await("the client is primary")
+                    .untilAsserted(() -> assertThat(instance.output()).contains("primary epoch="));
+        } finally {
+            instance.kill();
+        }
+    }
+
+    @Test
+    void eachCallerMayDoOnlyWhatItsKindAllows() {
+        assertThat(coordctl("admin", "pool", "set", "orders/x", "--failback").status())
+                .isZero();
+        assertThat(coordctl("monitor", "pool", "orders/x").status()).isZero();
+
+        assertThat(coordctl("monitor", "pause", "orders/x").err()).contains("monitor may not");
+        assertThat(coordctl("orders", "pause", "orders/x").err()).contains("orders may not");
+        assertThat(coordctl("orders", "check-in", "orders-eu", "a").err()).contains("orders may not");
+    }
+
+    @Test
+    void theRunningNodeTakesNewCallersAndCertificates() throws IOException {
+        long loaded = loadedCertificates();
+
+        setUpAndInstall("--app", "billing", "--renew");
+
+        assertThat(folder.resolve("install.log")).content().contains("The node is running");
+        await("the node admits the application")
+                .until(() -> coordctl("billing", "pools").status() == 0);
+        await("the node has the certificate").until(() -> loadedCertificates() > loaded);
+    }
+
+    private static long loadedCertificates() throws IOException {
+        return node.output()
+                .lines()
+                .filter(line -> line.contains("event=certificate-")
+                        && line.contains("loaded ")
+                        && !line.contains("not-reloaded"))
+                .count();
+    }
+}
