@@ -36,6 +36,7 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.completion.CompleteCommand;
 import dev.coordinator.cli.completion.CompletionCommand;
+import dev.coordinator.cli.cron.CronCommand;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.fleet.ApplyCommand;
 import dev.coordinator.cli.fleet.DrainCommand;
@@ -153,6 +154,7 @@ final class CommandRegistry {
         factories.put("leave", LeaveCommand::new);
         factories.put("join", JoinPoolCommand::new);
         factories.put("run", () -> new CommandLine(new RunCommand()).setStopAtPositional(true));
+        factories.put("cron", CronCommand::new);
         factories.put("agent", AgentCommand::new);
         factories.put("watch", WatchCommand::new);
         factories.put("doctor", DoctorCommand::new);
