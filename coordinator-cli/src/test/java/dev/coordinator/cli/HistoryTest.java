@@ -8,8 +8,16 @@ import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.EventCause;
+import dev.coordinator.v1.EventGroup;
+import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetHistoryResponse;
+import dev.coordinator.v1.IncompleteHistory;
+import dev.coordinator.v1.ListEventsRequest;
+import dev.coordinator.v1.ListEventsResponse;
+import dev.coordinator.v1.PoolEvent;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
 import java.util.Arrays;
@@ -98,6 +106,71 @@ class HistoryTest {
                 .extracting(GetHistoryRequest::getLimit)
                 .containsExactly(5);
         golden.check(2, cli.run("history", "orders", "-n", "0"));
+    }
+
+    @Test
+    void aPlannedHandoverIsOneLine() {
+        answer(
+                change("app-0 is asked to stop")
+                        .setKind(ChangeKind.CHANGE_KIND_DRAINING)
+                        .setPlanned(true),
+                change("app-0 is no longer primary").setPlanned(true),
+                change("app-1 is chosen")
+                        .setKind(ChangeKind.CHANGE_KIND_DESIGNATED)
+                        .setPlanned(true),
+                change("app-1 is primary")
+                        .setKind(ChangeKind.CHANGE_KIND_GRANTED)
+                        .setPlanned(true),
+                change("app-1 is no longer primary").setPlanned(true));
+
+        assertThat(cli.run("history", "orders").out().lines()).hasSize(2);
+        assertThat(cli.run("history", "orders", "-o", "wide").out().lines()).hasSize(5);
+        assertThat(cli.run("history", "orders", "-o", "json").out()).contains("asked to stop");
+    }
+
+    @Test
+    void withoutAPoolItShowsTheEventsOfAllPools() {
+        PoolEvent.Builder event = PoolEvent.newBuilder()
+                .setPool("orders")
+                .setTime(Samples.NOON)
+                .setSeverity(Severity.SEVERITY_PROBLEM)
+                .setText("app-1 is primary, epoch 17, after app-0: lease expired; no working primary for 40s");
+        node.answers(
+                EventServiceGrpc.getListEventsMethod(),
+                question -> ListEventsResponse.newBuilder()
+                        .addGroups(EventGroup.newBuilder()
+                                .setText("host app-04 fell silent: 12 failovers; no working primary for up to 40s")
+                                .setFirstTime(Samples.NOON)
+                                .setSeverity(Severity.SEVERITY_PROBLEM)
+                                .setCount(12)
+                                .addEvents(event))
+                        .setSinceMs((Samples.NOON.getSeconds() - 3_600) * 1_000)
+                        .setOmittedEvents(3)
+                        .setIncompletePools(2)
+                        .addIncomplete(
+                                IncompleteHistory.newBuilder().setPool("loop").setCompleteSince(Samples.NOON))
+                        .build());
+
+        golden.check(0, cli.run("history", "--since", "2h", "--until", "1h", "--host", "app-04", "--cause", "silent"));
+        golden.check(0, cli.run("history", "-o", "wide"));
+
+        assertThat(cli.run("history", "-o", "json").out()).contains("\"count\": 12");
+        assertThat(node.requests(ListEventsRequest.class).get(0))
+                .isEqualTo(ListEventsRequest.newBuilder()
+                        .setSinceMs(ManualTime.START.toEpochMilli() - 7_200_000)
+                        .setUntilMs(ManualTime.START.toEpochMilli() - 3_600_000)
+                        .setHost("app-04")
+                        .setCause(EventCause.EVENT_CAUSE_SILENT)
+                        .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
+                        .build());
+    }
+
+    @Test
+    void invalidFiltersAreUsageErrors() {
+        golden.check(2, cli.run("history", "--cause", "gremlins"));
+        golden.check(2, cli.run("history", "--since", "1h", "--until", "2h"));
+        golden.check(2, cli.run("history", "-n", "501"));
+        golden.check(2, cli.run("history", "orders", "--host", "app-04"));
     }
 
     private static Change.Builder change(String text) {

@@ -12,6 +12,7 @@ import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,14 +26,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Show who was primary of a pool, when and why; oldest first.",
-            "The history contains the last 64 grants and other recent changes of the pool. With -o wide it also shows",
-            "the candidates' ranking for changes that are not grants.",
+            "Show what has happened in all pools, or in one; oldest first.",
+            "Without POOL, it shows the last 24 hours, and groups the events that have one cause, such as the failovers",
+            "of a dead host. With -o wide it also lists the events of each group.",
+            "With POOL, it shows who was primary, when and why. A pool keeps its last 64 grants and other recent",
+            "changes. With -o wide it also shows every step of a handover, and the candidates' ranking for each.",
         },
         footer = {
             "",
+            "  coordctl history --since 22:00 --until 06:00",
+            "  coordctl history --host app-04 --severity problem",
             "  coordctl history orders --since 2h",
-            "  coordctl history orders --since 14:30",
             "  coordctl history orders -n 5 -o json",
         })
 public final class HistoryCommand extends CliCommand {
@@ -41,8 +45,9 @@ public final class HistoryCommand extends CliCommand {
     private static final int MAX_GRANTS_KEPT = 64;
     private static final int MAX_CHANGES_KEPT = 128;
 
-    @Parameters(paramLabel = "POOL", description = "The pool.")
-    private String pool = "";
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "The pool. Default: all pools.")
+    @Nullable
+    private String pool;
 
     @Option(
             names = "--since",
@@ -52,29 +57,59 @@ public final class HistoryCommand extends CliCommand {
                             + " 2026-03-01T14:30:00Z. Compares the wall clocks of the nodes and of this machine.")
     private String since = "";
 
-    @Option(names = "-n", paramLabel = "N", description = "Only the latest N changes; 1 to 1000.")
+    @Option(
+            names = "--until",
+            paramLabel = "DURATION|TIME",
+            description = "Only changes until then, written as for --since.")
+    private String until = "";
+
+    @Option(
+            names = "-n",
+            paramLabel = "N",
+            description =
+                    "Only the latest N changes; 1 to 1000. Without POOL: the N most important lines; 1 to 500, default 100.")
     @Nullable
     private Integer latest;
+
+    @Mixin
+    private final EventReport events = new EventReport();
 
     @Mixin
     private final ReadOptions read = new ReadOptions();
 
     @Override
     public Integer call() {
+        Optional<Instant> from = time("--since", since);
+        Optional<Instant> to = time("--until", until);
+        if (from.isPresent() && to.isPresent() && to.get().isBefore(from.get())) {
+            throw new UsageException("--until " + until + " is before --since " + since + ".");
+        }
+        if (pool == null) {
+            events.print(context, from, to, Optional.ofNullable(latest), read.consistency());
+        } else {
+            events.requireNoFilter(pool);
+            printHistory(pool, from.orElse(Instant.MIN), to);
+        }
+        return 0;
+    }
+
+    private void printHistory(String pool, Instant from, Optional<Instant> to) {
         if (latest != null) {
             CommonOptions.requireRange("-n", latest, 1, MAX_CHANGES);
         }
-        Instant from = from();
         GetHistoryResponse response = context.read(
                 PoolServiceGrpc.getGetHistoryMethod(),
                 GetHistoryRequest.newBuilder()
                         .setPool(pool)
-                        .setLimit(latest == null ? 0 : latest)
+                        .setLimit(latest == null || to.isPresent() ? 0 : latest)
                         .setConsistency(read.consistency())
                         .build());
-        List<Change> changes = response.getChangesList().stream()
+        List<Change> inRange = response.getChangesList().stream()
                 .filter(change -> isSince(change, from))
+                .filter(change -> to.isEmpty() || !isSince(change, to.get().plusSeconds(1)))
                 .toList();
+        List<Change> changes =
+                inRange.subList(latest == null ? 0 : Math.max(0, inRange.size() - latest), inRange.size());
         if (!since.isEmpty()) {
             completeSince(response.getChangesList())
                     .filter(change -> isSince(change, from))
@@ -89,11 +124,27 @@ public final class HistoryCommand extends CliCommand {
                                 ? "The pool '" + pool + "' has no history yet."
                                 : "The pool '" + pool + "' had no changes in that time.");
             } else {
-                changes.forEach(change ->
-                        context.print(PoolText.historyLines(change, context.layout(), context.zone(), context.wide())));
+                (context.wide() ? changes : withoutSteps(changes))
+                        .forEach(change -> context.print(
+                                PoolText.historyLines(change, context.layout(), context.zone(), context.wide())));
             }
         });
-        return 0;
+    }
+
+    /** Leaves out the routine steps that led to a grant, because the grant sums them up. A failure stays. */
+    private static List<Change> withoutSteps(List<Change> changes) {
+        List<Change> shown = new ArrayList<>();
+        boolean grantFollows = false;
+        for (int i = changes.size() - 1; i >= 0; i--) {
+            Change change = changes.get(i);
+            if (isGrant(change) || change.getKind() == ChangeKind.CHANGE_KIND_DRAIN_CALLED_OFF) {
+                grantFollows = isGrant(change);
+            } else if (grantFollows && (change.getPlanned() || change.getKind() == ChangeKind.CHANGE_KIND_DESIGNATED)) {
+                continue;
+            }
+            shown.add(0, change);
+        }
+        return shown;
     }
 
     private static boolean isSince(Change change, Instant time) {
@@ -116,14 +167,14 @@ public final class HistoryCommand extends CliCommand {
         return change.getKind() == ChangeKind.CHANGE_KIND_GRANTED;
     }
 
-    private Instant from() {
-        if (since.isEmpty()) {
-            return Instant.MIN;
+    private Optional<Instant> time(String option, String text) {
+        if (text.isEmpty()) {
+            return Optional.empty();
         }
         try {
-            return ParsedTime.past(since, context.time().instant(), context.zone());
+            return Optional.of(ParsedTime.past(text, context.time().instant(), context.zone()));
         } catch (IllegalArgumentException e) {
-            throw new UsageException("--since: " + e.getMessage() + ".");
+            throw new UsageException(option + ": " + e.getMessage() + ".");
         }
     }
 }
