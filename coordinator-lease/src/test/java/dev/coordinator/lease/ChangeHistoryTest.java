@@ -2,11 +2,14 @@ package dev.coordinator.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Change history of a pool: which entries it keeps. */
 final class ChangeHistoryTest {
@@ -52,6 +55,30 @@ final class ChangeHistoryTest {
         assertThat(changeHistory.hasAllGrantsSince(3)).isFalse();
         assertThat(changeHistory.hasAllGrantsSince(4)).isTrue();
         assertThat(changeHistory.hasAllGrantsSince(5)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PROCESS_DIED, 5", "SUPERSEDED, 5", "UNELECTABLE, 5", "EXPIRED, 5", "LEFT, 15", "RELEASED, 15"})
+    void aCrashLoopNeedsMoreRestartsThanFailuresAndCountsNoSwitchover(ChangeCause cause, int needed) {
+        for (int grant = 1; grant <= needed + 1; grant++) {
+            grant(cause, grant * 1_000L);
+            grant(ChangeCause.SWITCHOVER, grant * 1_000L + 1);
+
+            assertThat(changeHistory.crashLoopSinceWallMillis()).isEqualTo(Math.max(0, grant - needed + 1) * 1_000L);
+        }
+    }
+
+    private void grant(ChangeCause cause, long wallMillis) {
+        changeHistory.add(new Change(
+                PoolScenario.POOL,
+                ChangeKind.GRANTED,
+                Trigger.of(cause),
+                Optional.empty(),
+                Optional.empty(),
+                1,
+                wallMillis,
+                0,
+                List.of()));
     }
 
     private void add(ChangeKind kind, long epoch) {

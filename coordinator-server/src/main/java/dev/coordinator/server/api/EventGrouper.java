@@ -3,6 +3,7 @@ package dev.coordinator.server.api;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.v1.EventCause;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class EventGrouper {
     private record Origin(EventCause cause, ChangeKind kind, String host, Requester requester) {
 
         static Origin of(HistoryEvent event) {
-            Requester requester = event.change().trigger().requester();
+            Requester requester = ChangeText.requester(event.change());
             boolean isRequested = !event.isFailure()
                     && !requester.name().isEmpty()
                     && event.change().cause() != ChangeCause.NONE;

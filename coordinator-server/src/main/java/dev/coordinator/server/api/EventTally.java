@@ -76,10 +76,11 @@ final class EventTally {
         }
     }
 
-    /** The most severe first, then those with many events, then the newest. */
+    /** The most severe first, then those of several pools, then outages that continue, then the newest. */
     static Comparator<EventTally> byImportance() {
         return Comparator.comparingInt((EventTally tally) -> tally.severity.getNumber())
-                .thenComparing(tally -> tally.count > 1)
+                .thenComparing(tally -> tally.pool.isEmpty())
+                .thenComparing(tally -> tally.ongoing > 0)
                 .thenComparingLong(EventTally::lastMillis)
                 .reversed();
     }
@@ -125,10 +126,10 @@ final class EventTally {
 
     private String headline() {
         String within = " in " + DurationText.rough(lastMillis - firstMillis);
-        if (isCrashLoop) {
-            return "crash loop: the primary failed " + count + " times" + within;
-        }
         String onHost = host.isEmpty() ? "" : " on host " + host;
+        if (isCrashLoop) {
+            return "crash loop: the primary failed " + count + " times" + within + onHost;
+        }
         int moves = count - ongoing;
         String failovers = moves == 0 ? "" : ": " + moves + (moves == 1 ? " failover" : " failovers");
         if (!pool.isEmpty() && !example.isFailure()) {
@@ -143,7 +144,7 @@ final class EventTally {
         Change change = example.change();
         String by = change.trigger().requester().name().isEmpty() || change.cause() == Change.ChangeCause.NONE
                 ? ""
-                : " " + ChangeText.attribution(change.trigger().requester());
+                : " " + ChangeText.attribution(ChangeText.requester(change));
         return switch (cause) {
             case EVENT_CAUSE_SILENT ->
                 (host.isEmpty() || !pool.isEmpty() ? count + " primaries" + onHost : "host " + host) + " fell silent"

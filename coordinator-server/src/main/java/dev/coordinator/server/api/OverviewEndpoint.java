@@ -118,6 +118,7 @@ final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase
                             .setWallTimeMs(now);
                     pools.forEach(pool -> response.addPools(FoundPool.newBuilder()
                             .setPool(PoolProtoMapper.pool(pool.view(), required, now))
+                            .addAllInstances(search.labeledInstances(pool.view().name()))
                             .addAllTerms(Terms.of(pool.view(), pool.history(), TERMS_OF_A_ROW, now))));
                     return response.build();
                 });

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.lease.Change;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.api.FieldViolations.Validated;
@@ -9,12 +10,14 @@ import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.v1.ConditionCount;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.PoolCondition;
 import dev.coordinator.v1.PoolOrder;
 import dev.coordinator.v1.SearchPoolsRequest;
 import dev.coordinator.v1.Severity;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +32,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
     static final int MAX_QUERY = 253;
     private static final int MAX_PAGE = 100;
     private static final int DEFAULT_PAGE = 50;
+    private static final int MAX_LABELED = 10;
 
     /** As the API defines it for {@code Finding.rank}. */
     private static final int RANK_WITHOUT_FINDINGS = 100;
@@ -51,6 +55,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
     private final long wallMillis;
     private final int[] counts = new int[PoolCondition.values().length];
     private final NavigableMap<SortKey, PoolView> page;
+    private final Map<PoolName, List<InstanceView>> labeled = new HashMap<>();
     private boolean hasMore;
 
     private record SortKey(long key, String name) {
@@ -69,7 +74,8 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
         this.size = request.getPageSize() == 0 ? DEFAULT_PAGE : request.getPageSize();
         this.after = after;
         this.required = required;
-        Comparator<SortKey> ascending = Comparator.comparingLong(SortKey::key).thenComparing(SortKey::name);
+        Comparator<SortKey> ascending =
+                Comparator.comparingLong(SortKey::key).thenComparing(SortKey::name, NaturalOrder::compare);
         this.order = request.getReversed() ? ascending.reversed() : ascending;
         this.page = new TreeMap<>(order);
     }
@@ -120,7 +126,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
         }
         conditions.forEach(condition -> counts[condition.getNumber()]++);
         if (conditions.contains(request.getCondition())) {
-            offer(new SortKey(key(pool, rank), pool.name().value()), pool);
+            offer(new SortKey(key(pool, rank), pool.name().value()), pool, instances);
         }
     }
 
@@ -156,7 +162,7 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
         };
     }
 
-    private void offer(SortKey key, PoolView pool) {
+    private void offer(SortKey key, PoolView pool, List<InstanceView> instances) {
         if (after.isPresent() && order.compare(key, after.get()) <= 0) {
             return;
         }
@@ -165,9 +171,22 @@ final class PoolSearch implements PoolScanner.PoolVisitor {
             if (order.compare(key, page.lastKey()) > 0) {
                 return;
             }
-            page.pollLastEntry();
+            labeled.remove(page.pollLastEntry().getValue().name());
         }
         page.put(key, pool);
+        if (needsInstances()) {
+            labeled.put(
+                    pool.name(),
+                    instances.stream().filter(label::matches).limit(MAX_LABELED).toList());
+        }
+    }
+
+    /** The instances of a pool of the page that have the label. */
+    List<Instance> labeledInstances(PoolName pool) {
+        return labeled.getOrDefault(pool, List.of()).stream()
+                .map(view ->
+                        PoolProtoMapper.instance(view).toBuilder().clearInfo().build())
+                .toList();
     }
 
     List<PoolView> page() {

@@ -31,6 +31,14 @@ final class Terms {
             if (!terms.isEmpty() && (isGrant || ENDS.contains(change.kind()))) {
                 end(terms.get(terms.size() - 1), change, pool);
             }
+            if (!terms.isEmpty() && (isGrant || (change.kind() == ChangeKind.VACATED && change.epoch() != 0))) {
+                Term.Builder term = terms.get(terms.size() - 1);
+                boolean isOutage = isGrant
+                        ? !change.isPlanned() || change.outageMillis() > 0
+                        : isOutageSoFar(change, pool, wallMillis);
+                term.setOutageFromMs(
+                        isOutage ? Math.max(term.getStartMs(), change.wallMillis() - change.outageMillis()) : 0);
+            }
             if (isGrant) {
                 terms.add(Term.newBuilder()
                         .setInstanceId(change.to().map(InstanceId::value).orElse(""))
@@ -53,6 +61,11 @@ final class Terms {
                 .toList();
     }
 
+    private static boolean isOutageSoFar(Change leaseEnd, PoolView pool, long wallMillis) {
+        return !leaseEnd.isPlanned()
+                || (!pool.idle() && wallMillis - leaseEnd.wallMillis() >= Change.LONG_HANDOVER_MILLIS);
+    }
+
     /** The first change after the term has its end; a later one may add the last check-in, and the next grant has the cause of the whole move. */
     private static void end(Term.Builder term, Change change, PoolView pool) {
         if (term.getEndMs() == 0) {
@@ -62,9 +75,10 @@ final class Terms {
             term.setEndCause(EnumProtoMapper.cause(change.cause()));
         }
         long lastSeen = change.wallMillis() - change.previousSilentForMillis();
-        if (term.getSilentFromMs() == 0
-                && change.previousSilentForMillis() > 0
-                && term.getEndMs() - lastSeen > PoolFindings.overdueAfterMillis(pool.settings())) {
+        // The settings may have changed since, so they don't tell alone.
+        boolean wasOverdue = change.trigger().missedCheckIns() > 0
+                || term.getEndMs() - lastSeen > PoolFindings.overdueAfterMillis(pool.settings());
+        if (term.getSilentFromMs() == 0 && change.previousSilentForMillis() > 0 && wasOverdue) {
             term.setSilentFromMs(Math.max(term.getStartMs(), lastSeen));
         }
     }

@@ -25,6 +25,7 @@ import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetTimelineRequest;
 import dev.coordinator.v1.Host;
+import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.ListHostsRequest;
 import dev.coordinator.v1.ListHostsResponse;
@@ -108,6 +109,55 @@ final class OverviewTest {
         assertThat(allPages(search())).isEqualTo(created);
         assertThat(allPages(search().setOrder(PoolOrder.POOL_ORDER_NAME).setReversed(true)))
                 .isEqualTo(created.stream().sorted(Comparator.reverseOrder()).toList());
+    }
+
+    @Test
+    void numbersInNamesSortByValueAndALabelListsItsInstances() {
+        for (String pool : List.of("s-10", "s-2b", "s-2", "s-100", "s-a", "s-19")) {
+            checkIn(pool, "a", "h1");
+            checkIn(pool, "b", "h2");
+        }
+
+        SearchPoolsResponse found =
+                overview.searchPools(search().setLabel("host=h2").build());
+
+        assertThat(names(found)).containsExactly("s-2", "s-2b", "s-10", "s-19", "s-100", "s-a");
+        assertThat(found.getPools(0).getInstancesList())
+                .extracting(Instance::getInstanceId)
+                .containsExactly("b");
+    }
+
+    @Test
+    void onlyAnUnplannedEndOfATermIsAnOutage() {
+        node.log.finalizeUpgrade();
+        node.log.pass(1_000);
+        checkIn("orders", "a", "h1");
+        node.log.pass(125_000);
+        checkIn("orders", "b", "h2");
+        checkIn("orders", "c", "h3");
+        node.leases().checkIn(request("orders", "b", "h2").setRelease(true).build());
+        node.log.pass(100);
+        checkIn("orders", "c", "h3");
+        node.log.pass(1_000);
+
+        List<Term> terms = overview.getTimeline(
+                        GetTimelineRequest.newBuilder().setPool("orders").build())
+                .getTermsList();
+
+        assertThat(terms.get(1).getStartMs() - terms.get(0).getOutageFromMs()).isEqualTo(125_000);
+        assertThat(terms.get(1).getEndMs()).isPositive();
+        assertThat(terms.get(1).getOutageFromMs()).isZero();
+    }
+
+    @Test
+    void previewOfASwitchoverWarnsOfASilentPrimary() {
+        checkIn("orders", "a", "h1");
+        node.log.pass(90_000);
+        checkIn("orders", "b", "h2");
+
+        assertThat(preview(PreviewedOperation.PREVIEWED_OPERATION_SWITCH_OVER, "")
+                        .getTextList())
+                .anyMatch(sentence -> sentence.startsWith("Warning: a has not checked in for 1m 30s."));
     }
 
     @Test

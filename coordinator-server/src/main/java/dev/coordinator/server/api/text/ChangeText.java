@@ -39,7 +39,7 @@ public final class ChangeText {
         String details = Stream.of(cause(change), gap(change))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        String attribution = attribution(requester);
+        String attribution = attribution(requester(change));
         String before = attribution.isEmpty() ? "" : details.isEmpty() ? " " : "; ";
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
     }
@@ -62,6 +62,17 @@ public final class ChangeText {
                     case SWITCHOVER_DROPPED -> " scheduled switchovers were dropped";
                     default -> " changes";
                 };
+    }
+
+    /** The comment of a request for a job begins with the name of a checkpoint, which means nothing to the reader. */
+    public static Requester requester(Change change) {
+        Requester requester = change.trigger().requester();
+        if (change.kind() != ChangeKind.CHECKPOINTS_CHANGED
+                || JobRequests.describe(requester.comment()).isEmpty()) {
+            return requester;
+        }
+        return new Requester(
+                requester.name(), requester.comment().replaceFirst("^((set|removed) job-[^; ]+(; |$))+", ""));
     }
 
     private static String statedLease(String instance, Matcher stated) {
@@ -106,7 +117,8 @@ public final class ChangeText {
             case POOL_CREATED -> "the pool was created";
             case POOL_REMOVED -> "the pool was removed";
             case SETTINGS_CHANGED -> "the settings were changed";
-            case CHECKPOINTS_CHANGED -> "the checkpoints were changed";
+            case CHECKPOINTS_CHANGED ->
+                JobRequests.describe(change.trigger().requester().comment()).orElse("the checkpoints were changed");
             case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
             case DUPLICATE_ID -> "two processes check in as " + to;
             case PAUSED -> "automatic failover is paused";

@@ -58,6 +58,15 @@ final class ChangeTextTest {
     }
 
     @Test
+    void aRequestForAJobNamesTheJobAndNoCheckpoint() {
+        Requester alice = new Requester("alice", "set job-resume/backup; removed job-pause/backup; disk replaced");
+
+        assertThat(ChangeText.of(
+                        change(ChangeKind.CHECKPOINTS_CHANGED, new Trigger(ChangeCause.REQUESTED, alice, 0), 0, 0, 0)))
+                .isEqualTo("job backup was resumed by alice: disk replaced");
+    }
+
+    @Test
     void theOperatorAndTheCommentAreLast() {
         Trigger trigger = new Trigger(ChangeCause.REQUESTED, ALICE, 0);
 
