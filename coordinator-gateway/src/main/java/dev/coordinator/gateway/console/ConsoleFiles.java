@@ -26,13 +26,18 @@ public final class ConsoleFiles {
             "dialog.js",
             "dom.js",
             "durations.js",
+            "event-list.js",
+            "events-view.js",
             "events.js",
             "feed.js",
             "format.js",
             "host-drain.js",
+            "host-view.js",
             "hosts-view.js",
             "icon.svg",
             "instance-text.js",
+            "job-table.js",
+            "jobs-view.js",
             "keys.js",
             "list-view.js",
             "live.js",
@@ -51,8 +56,10 @@ public final class ConsoleFiles {
             "session.js",
             "sign-in.js",
             "source.js",
+            "time-range.js",
             "timeline.js",
-            "types.js");
+            "types.js",
+            "vacancy.js");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",

@@ -54,7 +54,10 @@ export class Actions {
   /** @param {PoolData} data */
   ofPool({ explanation: { pool } }) {
     /** @type {Verb[]} */
-    const verbs = ['switchOver', 'failOver', pool.paused ? 'resume' : 'pause'];
+    const verbs = ['failOver', pool.paused ? 'resume' : 'pause'];
+    if (pool.primary) {
+      verbs.unshift('switchOver');
+    }
     if (pool.state === 'POOL_STATE_DRAINING') {
       verbs.push('callOffHandover');
     }
@@ -129,7 +132,7 @@ export class Actions {
           return;
         }
         epoch = preview.epoch;
-        patch(form.effect, preview.text.map((sentence) => h('p', {}, sentence)));
+        patch(form.effect, preview.text.map((sentence) => h('p', { class: sentence.startsWith('Warning:') && 'trouble' }, sentence)));
         form.effect.classList.toggle('bad', preview.rejected);
         dialog.enable(!preview.rejected);
         if (!preview.rejected && !preview.mayArriveLater) {

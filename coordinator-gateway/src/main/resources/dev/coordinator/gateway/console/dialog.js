@@ -9,7 +9,7 @@ export const isOpen = () => openDialog !== null;
 
 /** Form field with its label. */
 export function field(label, input, hint) {
-  return h('label', { class: 'field' }, h('span', {}, label), input, hint ? h('small', {}, hint) : null);
+  return h('label', { class: 'field' }, h('span', {}, label, input.required && h('small', {}, ' (required)')), input, hint ? h('small', {}, hint) : null);
 }
 
 /**

@@ -6,12 +6,14 @@
 import { get } from './api.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
-import { actionButton, badge, capitalized, choice, command, commandLine, counted, empty, meter, number, searchField } from './parts.js';
+import { actionButton, badge, byName, capitalized, choice, command, commandLine, counted, dropDown, empty, isUsersLabel, meter, number, searchField } from './parts.js';
 import { toPage } from './route.js';
 
 const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
 const SHOWN = 200;
+/** Labels that name a place have a tab. */
+const PLACES = /(^|[./_-])(host|hostname|node|rack|zone|az|region|site|dc|datacenter)$/i;
 
 /** @implements {Page} */
 export class HostsView {
@@ -63,7 +65,13 @@ export class HostsView {
   render() {
     const found = this.#feed.data;
     const { by, q } = this.#filters;
-    const keys = [...new Set(['host', by, ...(found?.labels ?? [])])].sort();
+    /** @type {string[]} */
+    const labels = (found?.labels ?? []).filter(isUsersLabel);
+    const keys = [...new Set(['host', ...labels.filter((key) => PLACES.test(key)), by])];
+    /** @type {[string, string][]} */
+    const others = labels.filter((key) => !keys.includes(key)).map((key) => [key, key]);
+    /** @param {string} key */
+    const select = (key) => key && this.#filter({ by: key });
     return h(
       'article',
       { class: 'hosts' },
@@ -73,7 +81,12 @@ export class HostsView {
         h('h1', { tabindex: '-1' }, 'Hosts'),
         h('div', { class: 'fields', role: 'search' }, searchField('search', `Search ${by}`, q, (value) => this.#filter({ q: value }))),
       ),
-      choice('Label', keys.map((key) => [key, `By ${key}`]), by, (value) => this.#filter({ by: value })),
+      h(
+        'div',
+        { class: 'range' },
+        choice('Label', keys.map((key) => [key, `By ${key}`]), by, select),
+        others.length > 0 && dropDown('other-label', 'Another label', [['', 'Another label…'], ...others], '', select),
+      ),
       this.#drain.render(),
       found && h('div', { id: 'results', class: 'card flush' }, this.#results(found, found.by)),
     );
@@ -86,7 +99,7 @@ export class HostsView {
         ? empty('Nothing matches.')
         : empty('No instance has the label ', h('code', {}, by), '. Set it in the client, or with ', h('code', {}, `coordctl run --label ${by}=NAME`), '.');
     }
-    const shown = found.hosts.slice(0, SHOWN);
+    const shown = [...found.hosts].sort((one, other) => byName(one.name, other.name)).slice(0, SHOWN);
     const most = Math.max(1, ...shown.map((host) => host.primaries));
     const headings = [capitalized(by), 'Status', 'Primaries', 'Live instances', h('span', { class: 'unseen' }, 'Actions')];
     const notes = [
@@ -112,7 +125,7 @@ export class HostsView {
     return h(
       'tr',
       { 'data-key': host.name },
-      h('th', { scope: 'row' }, h('a', { href: toPage('pools', { label }) }, host.name || '(empty)')),
+      h('th', { scope: 'row' }, h('a', { href: toPage('host', { label }) }, host.name || '(empty)')),
       h('td', {}, badge(...state(host))),
       h('td', { class: 'share', 'data-label': 'Primaries' }, h('div', {}, h('b', {}, number(host.primaries)), meter(host.primaries / most, 'plain'))),
       h('td', { 'data-label': 'Live' }, `${number(host.live)} of ${number(host.instances)}`),

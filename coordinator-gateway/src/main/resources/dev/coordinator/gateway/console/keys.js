@@ -10,7 +10,7 @@ const KEYS = [
   ['Enter', 'Open the selected pool.'],
   ['s, r', 'Sort the list by urgency, name, remaining lease or last change; reverse the order.'],
   ['Esc', 'Return to the list; in the list, clear the search.'],
-  ['o, p, h, c', 'Show the overview, the pools, the hosts or the cluster.'],
+  ['o, e, p, j, h, c', 'Show the overview, the events, the pools, the jobs, the hosts or the cluster.'],
   ['t', 'Change the theme: system, light or dark.'],
   ['?', 'Show this help.'],
 ];

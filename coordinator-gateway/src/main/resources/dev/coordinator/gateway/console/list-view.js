@@ -5,7 +5,7 @@
 import { get } from './api.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
-import { choice, counted, empty, number, searchField } from './parts.js';
+import { choice, counted, empty, number, pager, searchField } from './parts.js';
 import { conditionName, countOf, poolTable } from './pool-table.js';
 import { toPage } from './route.js';
 
@@ -220,17 +220,11 @@ export class ListView {
     const total = found ? countOf(found, this.#filters.state) : 0;
     const range = found && total > PAGE ? `${number(before + 1)}–${number(before + found.pools.length)} of ` : '';
     const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
-    /** @type {(id: string, text: string, tokens: string[], isPossible: boolean) => HTMLElement} */
-    const turn = (id, text, tokens, isPossible) =>
-      h('button', { id, type: 'button', 'aria-disabled': String(!isPossible), onclick: () => isPossible && this.#turn(tokens) }, text);
     return h(
       'div',
       { id: 'pages', class: 'pages' },
       h('p', { id: 'summary' }, found ? `${range}${counted(total, 'pool')}, by ${this.#order}` : 'Searching all pools…'),
-      (total > PAGE || before > 0) && [
-        turn('previous', 'Previous', this.#tokens.slice(0, -1), before > 0),
-        turn('next', 'Next', [...this.#tokens, next], next !== ''),
-      ],
+      (total > PAGE || before > 0) && pager(this.#tokens, next, (tokens) => this.#turn(tokens)),
     );
   }
 }

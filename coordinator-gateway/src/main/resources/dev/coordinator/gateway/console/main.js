@@ -6,9 +6,12 @@ import { announce } from './announce.js';
 import { get } from './api.js';
 import { ClusterView } from './cluster-view.js';
 import { patch, setAttribute, setText } from './dom.js';
+import { EventsView } from './events-view.js';
 import { Feed } from './feed.js';
 import { HostDrain } from './host-drain.js';
+import { HostView } from './host-view.js';
 import { HostsView } from './hosts-view.js';
+import { JobsView } from './jobs-view.js';
 import { listen, showHelp } from './keys.js';
 import { ListView } from './list-view.js';
 import { LiveChanges } from './live.js';
@@ -79,6 +82,8 @@ class Console {
       r: () => this.#page instanceof ListView && this.#page.reverse(),
       o: () => location.assign(toPage('')),
       p: () => location.assign(toPage('pools')),
+      e: () => location.assign(toPage('events')),
+      j: () => location.assign(toPage('jobs')),
       h: () => location.assign(toPage('hosts')),
       c: () => location.assign(toPage('cluster')),
       t: () => this.#nextTheme(),
@@ -95,9 +100,15 @@ class Console {
     const { view, pool, parameters } = parse(location.hash);
     switch (view) {
       case 'pool':
-        return new PoolView(this, pool);
+        return new PoolView(this, pool, parameters);
       case 'pools':
         return new ListView(this, parameters, (hash) => (this.#listHash = hash));
+      case 'events':
+        return new EventsView(this, parameters);
+      case 'jobs':
+        return new JobsView(this, parameters);
+      case 'host':
+        return new HostView(this, parameters.get('label') || 'host');
       case 'hosts':
         return new HostsView(this, parameters, this.#drain);
       case 'cluster':
@@ -154,7 +165,7 @@ class Console {
   }
 
   #showPage() {
-    const section = parse(location.hash).view.replace(/^pool$/, 'pools');
+    const section = parse(location.hash).view.replace(/^(pool|host)$/, '$1s');
     for (const link of document.querySelectorAll('.top nav a')) {
       setAttribute(link, 'aria-current', link.id === `to-${section}` ? 'page' : null);
     }
@@ -265,7 +276,7 @@ class Console {
   #help() {
     showHelp(
       this.offersActions
-        ? 'The pages of pools and hosts have actions for operators. Each asks for confirmation.'
+        ? 'The pages of pools, jobs and hosts have actions for operators. Each asks for confirmation.'
         : 'This console is read-only. Use coordctl for changes, or set http.console to “on” in the configuration.',
     );
   }

@@ -1,22 +1,22 @@
-/** First page: the health of the cluster, what needs attention, and the latest changes. */
+/** First page: the health of the cluster, what needs attention, and the events of the last day. */
 
-/** @import {Cluster, Context, Page, Search, Tone} from './types.js' */
+/** @import {Cluster, Context, Events, Page, Search, Tone} from './types.js' */
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
 import { clusterFindings, isReachable } from './cluster-view.js';
 import { h } from './dom.js';
+import { eventList, incompleteNote } from './event-list.js';
 import { Feed } from './feed.js';
-import { kindOf } from './format.js';
-import { capitalized, card, changeList, counted, empty, findingList, icon, number } from './parts.js';
+import { capitalized, card, counted, empty, findingList, icon, number, zoneNote } from './parts.js';
 import { conditionName, countOf, poolTable } from './pool-table.js';
 import { toPage } from './route.js';
 
 const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
 const POOLS = 8;
-const CHANGES = 6;
-const STEPS = ['DRAINING', 'VACATED', 'DESIGNATED'];
+const EVENTS = 8;
+const SLOW_PAUSE_MS = 10_000;
 
 /** @type {[string, string, Tone][]} */
 const TILES = [
@@ -34,6 +34,8 @@ export class OverviewView {
   source;
   #context;
   #feed;
+  #events;
+  #jobs;
 
   /** @param {Context} context */
   constructor(context) {
@@ -45,22 +47,30 @@ export class OverviewView {
       PAUSE_MS,
       context,
     );
+    /** @type {Feed<Events>} */
+    this.#events = new Feed((consistency, signal) => get('events', { limit: EVENTS, consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
+    /** @type {Feed<{failed: number}>} */
+    this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), PAUSE_MS, context);
     this.source = this.#feed.source;
   }
 
   /** @param {AbortSignal} signal */
   run(signal) {
     this.#feed.run(signal);
+    this.#events.run(signal);
+    this.#jobs.run(signal);
   }
 
   poolChanged() {
     this.#feed.poke();
+    this.#events.poke();
     this.#context.cluster.poke();
   }
 
   render() {
     const cluster = this.#context.cluster.data;
     const search = this.#feed.data;
+    const failedJobs = this.#jobs.data?.failed;
     const [tone, sentence] = this.#health(cluster, search);
     return h(
       'article',
@@ -73,12 +83,17 @@ export class OverviewView {
       ),
       h('p', { id: 'health', class: `health ${tone}` }, icon(tone), sentence),
       cluster && findingList(clusterFindings(cluster)),
-      h('ul', { id: 'tiles', class: 'tiles' }, TILES.map((each) => tile(each, search))),
+      h(
+        'ul',
+        { id: 'tiles', class: 'tiles' },
+        TILES.map((each) => tile(each, search ? countOf(search, each[0]) : undefined, toPage('pools', { state: each[0] }))),
+        tile(['failed_jobs', 'Failed jobs', 'bad'], failedJobs, toPage('jobs', { state: failedJobs ? 'attention' : '' })),
+      ),
       h(
         'div',
         { id: 'columns', class: 'columns' },
         h('div', { class: 'column' }, search && this.#attention(search), cluster && activityCharts(cluster.activity.periods)),
-        h('div', { class: 'column' }, cluster && latestChanges(cluster)),
+        h('div', { class: 'column' }, this.#events.data && lastDay(this.#events.data)),
       ),
     );
   }
@@ -138,35 +153,33 @@ function totals({ status }, search) {
   ];
 }
 
-/** @type {(tile: [string, string, Tone], search: Search | null) => HTMLElement} */
-function tile([state, text, tone], search) {
-  const amount = search ? countOf(search, state) : 0;
+/**
+ * @param {[string, string, Tone]} kind
+ * @param {number | undefined} amount
+ * @param {string} href
+ */
+function tile([name, text, tone], amount, href) {
   return h(
     'li',
     {},
     h(
       'a',
-      { id: `tile-${state}`, class: `card tile ${amount > 0 ? tone : 'none'}`, href: toPage('pools', { state }) },
+      { id: `tile-${name}`, class: `card tile ${amount ? tone : 'none'}`, href },
       h('span', {}, icon(tone), text),
-      h('strong', {}, search ? number(amount) : '–'),
+      h('strong', {}, amount === undefined ? '–' : number(amount)),
     ),
   );
 }
 
-/** @param {Cluster} cluster */
-function latestChanges({ status, activity }) {
-  // A grant sums up the steps that led to it.
-  const shown = activity.changes
-    .filter(
-      (change, index, all) =>
-        !STEPS.includes(kindOf(change)) ||
-        !all.slice(0, index).some((later) => later.pool === change.pool && kindOf(later) === 'GRANTED'),
-    )
-    .slice(0, CHANGES);
+/** @param {Events} events */
+function lastDay(events) {
+  const omitted = Number(events.omittedEvents);
   return card(
     'latest',
-    'Latest changes',
-    null,
-    shown.length > 0 ? changeList(shown, Number(status.wallTimeMs)) : empty('None since this node started.'),
+    'Last 24 hours',
+    h('a', { href: toPage('events') }, 'All events'),
+    events.groups.length > 0 ? eventList(events, true) : empty('Nothing has happened.'),
+    incompleteNote(events),
+    h('div', { class: 'card-head' }, omitted > 0 && h('small', {}, `And ${counted(omitted, 'less important event')}`), zoneNote()),
   );
 }

@@ -6,7 +6,6 @@
 import { announce } from './announce.js';
 import { h, svg } from './dom.js';
 import { localTime, severityClass } from './format.js';
-import { toPool } from './route.js';
 
 const CIRCLE = 'M8 1.5a6.5 6.5 0 1 0 0 13a6.5 6.5 0 0 0 0-13Z';
 
@@ -73,9 +72,17 @@ export function meter(fraction, tone) {
   return h('span', { class: `meter ${tone}`, 'aria-hidden': 'true' }, h('i', { style: { width: percent(fraction) } }));
 }
 
+/**
+ * The clients use the other labels to announce their jobs.
+ *
+ * @param {string} key
+ */
+export const isUsersLabel = (key) => !key.startsWith('coordinator/');
+
 /** @param {Record<string, string>} labels */
 export function chips(labels) {
   return Object.keys(labels)
+    .filter(isUsersLabel)
     .sort()
     .map((key) => h('span', { class: 'chip' }, `${key}=${labels[key]}`));
 }
@@ -143,14 +150,13 @@ export function findingList(findings) {
 /** @param {Finding} each */
 function finding(each) {
   const tone = toneOf(each.severity);
+  return h('li', { class: tone }, icon(tone), h('p', {}, each.nodeId ? `${each.nodeId} ${each.text}` : each.text), remedy(each));
+}
+
+/** @param {Finding} each */
+export function remedy(each) {
   const [, advice, line] = /^(.*?)(coordctl [^;,]+)$/.exec(each.remedy) ?? ['', each.remedy, ''];
-  return h(
-    'li',
-    { class: tone },
-    icon(tone),
-    h('p', {}, each.nodeId ? `${each.nodeId} ${each.text}` : each.text),
-    each.remedy && h('p', { class: 'remedy' }, capitalized(advice), line && command(line)),
-  );
+  return each.remedy && h('p', { class: 'remedy' }, capitalized(advice), line && command(line));
 }
 
 /**
@@ -164,24 +170,73 @@ export function clock(time, now) {
   return text.startsWith(localTime(now).slice(0, 10)) ? text.slice(11) : text;
 }
 
+/** Says in which time zone the page shows times. */
+export const zoneNote = () => h('small', {}, `Times in ${Intl.DateTimeFormat().resolvedOptions().timeZone}`);
+
+/** Compares names so that `s-2` comes before `s-10`. */
+export const byName = new Intl.Collator('en', { numeric: true }).compare;
+
 /**
- * List of changes.
+ * A planned handover is no alarm, and the end of an outage is no success.
+ *
+ * @param {Change} change
+ * @returns {Tone}
+ */
+function toneOfChange({ severity, planned, outageMs }) {
+  if (severity === 'SEVERITY_GOOD' && Number(outageMs) > 0) {
+    return 'doubtful';
+  }
+  return planned ? 'plain' : toneOf(severity);
+}
+
+/**
+ * List of the changes of one pool.
  *
  * @param {Change[]} changes
  * @param {number} now
- * @param {(change: Change) => Child} [details] without it, each change links to its pool
+ * @param {(change: Change) => Child} details
  */
 export function changeList(changes, now, details) {
   /** @param {Change} change */
   const entry = (change) =>
     h(
       'li',
-      { class: toneOf(change.severity), 'data-key': `${change.pool} ${change.time} ${change.kind}` },
-      icon(toneOf(change.severity)),
-      h('p', {}, details ? null : [h('a', { href: toPool(change.pool) }, change.pool), ' '], change.text, details?.(change)),
+      { class: toneOfChange(change), 'data-key': `${change.time} ${change.kind}` },
+      icon(toneOfChange(change)),
+      h('p', {}, change.text, details(change)),
       h('time', { datetime: change.time }, clock(change.time, now)),
     );
   return h('ol', { class: 'changes' }, changes.map(entry));
+}
+
+/**
+ * Drop-down list.
+ *
+ * @param {string} id
+ * @param {string} label
+ * @param {[string, string][]} choices values with their texts
+ * @param {string} selected
+ * @param {(value: string) => void} select
+ */
+export function dropDown(id, label, choices, selected, select) {
+  /** @param {Event} event */
+  const onchange = (event) => select(/** @type {HTMLSelectElement} */ (event.target).value);
+  const options = choices.map(([value, text]) => h('option', { value, 'data-key': value, selected: value === selected }, text));
+  return h('select', { id, 'aria-label': label, onchange }, options);
+}
+
+/**
+ * Buttons that turn the pages of a list.
+ *
+ * @param {string[]} tokens of the pages after the first, up to the one that is shown
+ * @param {string} next token of the next page; empty if there is none
+ * @param {(tokens: string[]) => void} turn
+ */
+export function pager(tokens, next, turn) {
+  /** @type {(id: string, text: string, to: string[], isPossible: boolean) => HTMLElement} */
+  const button = (id, text, to, isPossible) =>
+    h('button', { id, type: 'button', 'aria-disabled': String(!isPossible), onclick: () => isPossible && turn(to) }, text);
+  return [button('previous', 'Previous', tokens.slice(0, -1), tokens.length > 0), button('next', 'Next', [...tokens, next], next !== '')];
 }
 
 /**

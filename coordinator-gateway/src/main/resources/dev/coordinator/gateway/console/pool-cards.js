@@ -4,14 +4,18 @@
 /** @import {Change, Checkpoints, Explanation, Instance, Job, Pool, PoolData, Tone} from './types.js' */
 
 import { h, table } from './dom.js';
-import { countdown, exact, roughAtMost } from './durations.js';
+import { countdown, exact, rough, roughAtMost } from './durations.js';
 import { kindOf, words } from './format.js';
 import { reason, role, state } from './instance-text.js';
-import { badge, card, chips, clock, command, commandLine, empty, icon, meter, number, percent } from './parts.js';
+import { badge, byName, card, chips, clock, command, commandLine, empty, factList, icon, meter, number, percent } from './parts.js';
 import { lease, settings } from './pool-text.js';
+import { vacancyCard } from './vacancy.js';
 
 const ROLES = ['ROLE_PRIMARY', 'ROLE_DRAINING', 'ROLE_STANDBY', 'ROLE_UNELECTABLE', 'ROLE_SUPERSEDED'];
+const JOB_RECORDS = ['job', 'job-run', 'job-pause', 'job-resume'];
 const CANDIDATES = 4;
+/** A checkpoint of more characters scrolls in a box. */
+const LONG_VALUE = 200;
 
 /** @type {Record<string, string>} */
 const TIMING_SOURCES = {
@@ -21,9 +25,6 @@ const TIMING_SOURCES = {
   TIMING_SOURCE_NODE: 'lease of the development node',
 };
 
-/** @type {Record<string, Tone>} */
-const JOB_TONES = { ok: 'good', failed: 'bad', interrupted: 'doubtful', unreadable: 'doubtful' };
-
 /**
  * The primary, with its lease running down.
  *
@@ -31,22 +32,17 @@ const JOB_TONES = { ok: 'good', failed: 'bad', interrupted: 'doubtful', unreadab
  * @param {number} age milliseconds since it was read
  * @param {number} now
  */
-export function primaryCard({ explanation: { pool }, changes }, age, now) {
+export function primaryCard(data, age, now) {
+  const { explanation: { pool }, changes } = data;
   const { primary } = pool;
   if (!primary) {
-    const tone = pool.findings.some((each) => each.check === 'idle') ? 'plain' : 'bad';
-    return card(
-      'lease',
-      'Primary',
-      null,
-      h('p', { class: `headline ${tone}` }, icon(tone), h('strong', {}, 'No primary')),
-      pool.lastChange && h('p', { class: 'note' }, `${clock(pool.lastChange.time, now)}: ${pool.lastChange.text}.`),
-    );
+    return vacancyCard(data, now);
   }
   const { left, fraction, tone } = lease(pool, age);
   const grant = changes.find((change) => kindOf(change) === 'GRANTED' && change.epoch === primary.epoch);
   const cause = grant?.cause === 'CHANGE_CAUSE_EXPIRED' ? 'its lease expired' : words(grant?.cause, 'CHANGE_CAUSE_');
-  const since = `Since ${clock(primary.since, now)}${grant?.from ? `, after ${grant.from}: ${cause}` : ''}`;
+  const outage = Number(grant?.outageMs) > 0 ? `; no working primary for ${rough(Number(grant?.outageMs))}` : '';
+  const since = `Since ${clock(primary.since, now)}${grant?.from ? `, after ${grant.from}: ${cause}${outage}` : ''}`;
   const { leaseTtlMs, checkInIntervalMs } = pool.settings;
   return card(
     'lease',
@@ -113,7 +109,7 @@ export function forecastCard({ pool, next, worstCaseMs, text, candidates, course
  * @param {(instance: Instance) => Child} buttons
  */
 export function instanceTable(instances, max, age, buttons) {
-  const sorted = [...instances].sort((one, other) => ROLES.indexOf(one.role) - ROLES.indexOf(other.role));
+  const sorted = [...instances].sort((one, other) => ROLES.indexOf(one.role) - ROLES.indexOf(other.role) || byName(one.instanceId, other.instanceId));
   const headings = ['Instance', 'Status', 'Checked in', 'Priority', 'Address and labels', h('span', { class: 'unseen' }, 'Actions')];
   /** @param {Instance} each */
   const row = (each) =>
@@ -135,8 +131,18 @@ export function instanceTable(instances, max, age, buttons) {
   );
 }
 
+/**
+ * Explains priorities that no person has chosen.
+ *
+ * @param {Instance[]} instances
+ */
+export function priorityNote(instances) {
+  const text = 'The highest priority wins. With spread, a client sends 1000 × its priority, less a hash of 0 to 999, so that each pool prefers another instance.';
+  return instances.some((each) => each.priority < 0 || each.priority > 100) && h('small', {}, text);
+}
+
 /** @type {(instance: Instance) => [Tone, string]} */
-function instanceStatus(instance) {
+export function instanceStatus(instance) {
   const [is, does] = [state(instance), role(instance)];
   if (is.text === 'live') {
     return [does.cssClass, does.text];
@@ -144,6 +150,23 @@ function instanceStatus(instance) {
   const word = is.text === 'stale' ? 'overdue' : is.text;
   const holds = ['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(instance.role);
   return [/** @type {Tone} */ (is.cssClass), holds || word === 'overdue' ? `${does.text}, ${word}` : word];
+}
+
+/**
+ * Leaves out the routine steps that led to a grant, because the grant sums them up. A failure stays.
+ *
+ * @param {Change[]} changes newest first
+ */
+export function withoutSteps(changes) {
+  let grantFollows = false;
+  return changes.filter((change) => {
+    const kind = kindOf(change);
+    if (kind === 'GRANTED' || kind === 'DRAIN_CALLED_OFF') {
+      grantFollows = kind === 'GRANTED';
+      return true;
+    }
+    return !(grantFollows && (change.planned || kind === 'DESIGNATED'));
+  });
 }
 
 /**
@@ -156,28 +179,6 @@ export function ranking(change) {
   return kindOf(change) === 'GRANTED' && ranked.length > 1 && h('small', {}, `Ranking: ${ranked.join(', ')}`);
 }
 
-/** @type {(jobs: Job[], now: number) => HTMLElement} */
-export function jobsCard(jobs, now) {
-  /** @param {Job} job */
-  const entry = (job) => {
-    const result = words(job.result, 'JOB_RESULT_');
-    const notes = [
-      job.lastRun && `last ${clock(job.lastRun, now)}`,
-      job.nextRun && `next ${clock(job.nextRun, now)}`,
-      job.missed !== '0' && `${number(job.missed)} missed`,
-      job.interrupted !== '0' && `${number(job.interrupted)} interrupted`,
-    ];
-    return h(
-      'div',
-      {},
-      h('dt', {}, job.name),
-      h('dd', {}, job.overdue ? badge('doubtful', 'overdue') : badge(JOB_TONES[result] ?? 'plain', result === 'none' ? 'not run yet' : result)),
-      h('dd', { class: 'meaning' }, notes.filter(Boolean).join(' · ')),
-    );
-  };
-  return card('jobs', 'Jobs', null, h('dl', { class: 'explained' }, jobs.map(entry)));
-}
-
 /**
  * @param {Checkpoints | string} found or why they can't be read
  * @param {Job[]} jobs their records are not repeated here
@@ -187,7 +188,7 @@ export function checkpointsCard(found, jobs, now) {
   if (typeof found === 'string') {
     return card('checkpoints', 'Checkpoints', null, empty(found));
   }
-  const records = jobs.filter((job) => job.result !== 'JOB_RESULT_UNREADABLE').map((job) => `job/${job.name}`);
+  const records = jobs.filter((job) => job.result !== 'JOB_RESULT_UNREADABLE').flatMap((job) => JOB_RECORDS.map((kind) => `${kind}/${job.name}`));
   const values = Object.entries(found.checkpoints?.values ?? {})
     .filter(([name]) => !records.includes(name))
     .sort();
@@ -198,22 +199,26 @@ export function checkpointsCard(found, jobs, now) {
     found.writtenAt && h('small', {}, `${clock(found.writtenAt, now)} by ${writer}`),
     found.checkpoints?.mayBeOld && h('p', {}, badge('doubtful', 'may be old: restored from a backup')),
     values.length > 0
-      ? table('Checkpoints', ['Name', 'Value'], values.map(([name, value]) => [name, h('code', {}, value)]))
+      ? table('Checkpoints', ['Name', 'Value'], values.map(([name, value]) => [name, h('code', { tabindex: value.length > LONG_VALUE && '0', class: value.length > LONG_VALUE && 'long' }, value)]))
       : empty(jobs.length > 0 ? 'Only the records of the jobs.' : 'None. A primary can store a few values here for the next one.'),
   );
 }
 
 /** @param {Pool} pool */
 export function settingsCard(pool) {
-  const entries = settings(pool.settings).map(([name, value, meaning]) =>
-    h('div', {}, h('dt', {}, name), h('dd', {}, value), h('dd', { class: 'meaning' }, meaning)),
-  );
+  const all = settings(pool.settings);
   const ttl = exact(Number(pool.settings.leaseTtlMs)).replaceAll(' ', '');
   return card(
     'settings',
     'Settings',
     h('small', {}, TIMING_SOURCES[pool.timingSource]),
-    h('dl', { class: 'explained' }, entries),
-    command(commandLine('pool set', [pool.name], { 'lease-ttl': ttl })),
+    factList(all.map(([name, value]) => [name, value])),
+    h(
+      'details',
+      {},
+      h('summary', {}, 'What they mean, and how to change them'),
+      h('ul', { class: 'ranking' }, all.map(([name, , meaning]) => h('li', {}, h('b', {}, name), ` ${meaning}`))),
+      command(commandLine('pool set', [pool.name], { 'lease-ttl': ttl })),
+    ),
   );
 }

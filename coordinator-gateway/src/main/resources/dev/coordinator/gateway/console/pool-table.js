@@ -8,7 +8,7 @@ import { countdown, rough } from './durations.js';
 import { badge, meter } from './parts.js';
 import { lease, summary } from './pool-text.js';
 import { toPool } from './route.js';
-import { strip, stripSpan } from './timeline.js';
+import { legend, strip, stripSpan } from './timeline.js';
 
 /**
  * Number of pools in a condition.
@@ -43,19 +43,21 @@ export function poolTable(search, age, sortable) {
   const heads = columns.map(([name, text, order]) =>
     sortable && order ? sortable(text, order, name) : h('th', { scope: 'col', class: name }, text),
   );
-  return h(
+  const table = h(
     'table',
     { id: 'pools', class: 'pools', tabindex: '-1' },
     h('caption', { class: 'unseen' }, 'Pools'),
     h('thead', {}, h('tr', {}, heads)),
-    h('tbody', {}, search.pools.map((found) => row(found, age, span, now))),
+    h('tbody', {}, search.pools.map((found) => row(found, age, span, now, search.wallTimeMs !== '0'))),
   );
+  return [table, search.pools.length > 0 && legend()];
 }
 
-/** @type {(found: FoundPool, age: number, span: number, now: number) => HTMLElement} */
-function row({ pool, terms }, age, span, now) {
+/** @type {(found: FoundPool, age: number, span: number, now: number, hasTerms: boolean) => HTMLElement} */
+function row({ pool, terms }, age, span, now, hasTerms) {
   const [worst, ...more] = summary(pool);
   const { left, fraction, tone } = lease(pool, age);
+  const isNew = !pool.primary && terms.length === 0 && hasTerms;
   /** @param {MouseEvent} event */
   const onclick = (event) => {
     if (!(event.target instanceof HTMLAnchorElement) && String(getSelection()) === '') {
@@ -70,12 +72,12 @@ function row({ pool, terms }, age, span, now) {
       'td',
       { class: 'status', title: pool.findings.map((each) => each.text).join('; ') },
       badge(worst.tone, worst.word),
-      more.length > 0 && h('small', {}, ` +${more.length}`, h('span', { class: 'unseen' }, more.map((each) => ` ${each.word}`))),
+      more.length > 0 && h('small', {}, more.map((each) => each.word).join(', ')),
     ),
     h('td', { class: 'holder' }, pool.primary?.instanceId ?? '–'),
     h('td', { class: 'left' }, pool.primary ? [meter(fraction, tone), countdown(left)] : '–'),
     h('td', { class: 'live' }, `${pool.live} of ${pool.instances}`),
-    h('td', { class: 'past' }, strip(terms, span, now)),
+    h('td', { class: 'past' }, isNew ? h('small', { class: 'never' }, 'never had a primary') : strip(terms, span, now)),
     h('td', { class: 'changed' }, pool.lastChange ? `${countdown(now - Date.parse(pool.lastChange.time)).split(' ')[0]} ago` : '–'),
   );
 }

@@ -7,20 +7,25 @@ import { announce } from './announce.js';
 import { ApiError, encodeName, get } from './api.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
-import { badge, capitalized, card, changeList, choice, empty, findingList } from './parts.js';
-import { checkpointsCard, forecastCard, instanceTable, jobsCard, primaryCard, ranking, settingsCard } from './pool-cards.js';
+import { JobTable } from './job-table.js';
+import { badge, capitalized, card, changeList, empty, findingList, zoneNote } from './parts.js';
+import { checkpointsCard, forecastCard, instanceTable, primaryCard, priorityNote, ranking, settingsCard, withoutSteps } from './pool-cards.js';
 import { summary } from './pool-text.js';
 import { toPage } from './route.js';
+import { rangeOf, rangePicker, startOf } from './time-range.js';
 import { lanes, legend, recentStart } from './timeline.js';
+import { isAboutVacancy } from './vacancy.js';
 
 const PAUSE_MS = 1_000;
 const CHECKPOINTS_PAUSE_MS = 3_000;
 const MAX_INSTANCES = 1_000;
 const FIRST_INSTANCES = 50;
 const FIRST_CHANGES = 15;
+const MAX_JOBS = 32;
+const MAX_READS = 3;
 
-/** @type {[string, string][]} Milliseconds, or a word. */
-const RANGES = [['recent', 'Recent'], ['3600000', '1h'], ['86400000', '24h'], ['all', 'All']];
+/** @type {[string, string][]} */
+const RANGES = [['recent', 'Recent'], ['1h', '1h'], ['24h', '24h'], ['all', 'All']];
 
 /** @implements {Page} */
 export class PoolView {
@@ -31,7 +36,8 @@ export class PoolView {
   #feed;
   #checkpoints;
   #actions;
-  #range = 'recent';
+  #jobs;
+  #range;
   /** @type {boolean | null} Unknown until the pool was found. */
   #mayReadCheckpoints = null;
   /** @type {Set<string>} Lists that are shown completely. */
@@ -40,9 +46,11 @@ export class PoolView {
   /**
    * @param {Context} context
    * @param {string} name
+   * @param {URLSearchParams} parameters
    */
-  constructor(context, name) {
+  constructor(context, name, parameters) {
     this.title = name;
+    this.#range = rangeOf(parameters, 'recent');
     this.#context = context;
     this.#path = `pools/${encodeName(name)}`;
     /** @type {Feed<PoolData | null>} */
@@ -50,6 +58,7 @@ export class PoolView {
     /** @type {Feed<Checkpoints | string | null>} */
     this.#checkpoints = new Feed((_, signal) => this.#readCheckpoints(signal), CHECKPOINTS_PAUSE_MS, context);
     this.#actions = new Actions(context, name, this.#feed);
+    this.#jobs = new JobTable(context, () => this.#feed.poke());
     this.source = this.#feed.source;
   }
 
@@ -60,22 +69,42 @@ export class PoolView {
   }
 
   /**
-   * The first request has the consistency. The node has applied at least that state when it responds to the others.
+   * The first request has the consistency. The node has applied at least that state when it responds to the others. If
+   * the primary has changed between them, all are read again.
    *
+   * @param {string} consistency
+   * @param {AbortSignal} signal
+   * @returns {Promise<PoolData>}
+   */
+  async #readParts(consistency, signal, reads = 1) {
+    const rest = { consistency: 'CONSISTENCY_STALE' };
+    /** @type {PoolData['explanation']} */
+    const explanation = await get(`${this.#path}:explain`, { consistency }, { signal });
+    const { pool } = explanation;
+    const [{ instances }, { changes }, timeline, { jobs }] = await Promise.all([
+      get(`${this.#path}/instances`, { page_size: MAX_INSTANCES, ...rest }, { signal }),
+      get(`${this.#path}/history`, { newest_first: true, ...rest }, { signal }),
+      get(`${this.#path}/timeline`, rest, { signal }),
+      pool.jobs.length > 0 ? get('jobs', { prefix: pool.name, page_size: MAX_JOBS, ...rest }, { signal }) : { jobs: [] },
+    ]);
+    /** @type {PoolData} */
+    const data = { explanation, instances, changes, timeline, jobs };
+    const holder = data.instances.find((each) => ['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(each.role));
+    if (holder && holder.instanceId !== pool.primary?.instanceId && reads < MAX_READS) {
+      return this.#readParts(consistency, signal, reads + 1);
+    }
+    return { ...data, jobs: data.jobs.filter((job) => job.pool === pool.name) };
+  }
+
+  /**
    * @param {string} consistency
    * @param {AbortSignal} signal
    * @returns {Promise<PoolData | null>} null: the pool doesn't exist, or its name is invalid
    */
   async #read(consistency, signal) {
-    const rest = { consistency: 'CONSISTENCY_STALE' };
     try {
-      const explanation = await get(`${this.#path}:explain`, { consistency }, { signal });
-      const [{ instances }, { changes }, timeline] = await Promise.all([
-        get(`${this.#path}/instances`, { page_size: MAX_INSTANCES, ...rest }, { signal }),
-        get(`${this.#path}/history`, { newest_first: true, ...rest }, { signal }),
-        get(`${this.#path}/timeline`, rest, { signal }),
-      ]);
-      const data = { explanation, instances, changes, timeline };
+      const data = await this.#readParts(consistency, signal);
+      const { timeline } = data;
       this.#actions.update(data);
       if (this.#mayReadCheckpoints !== timeline.mayReadCheckpoints) {
         this.#mayReadCheckpoints = timeline.mayReadCheckpoints;
@@ -146,11 +175,12 @@ export class PoolView {
     const age = this.#feed.age;
     const now = Number(data.timeline.wallTimeMs) + age;
     const shownInstances = this.#expanded.has('instances') ? MAX_INSTANCES : FIRST_INSTANCES;
-    const shownChanges = changes.slice(0, this.#expanded.has('changes') ? undefined : FIRST_CHANGES);
+    const shownChanges = this.#expanded.has('changes') ? changes : withoutSteps(changes).slice(0, FIRST_CHANGES);
     return [
       this.#actions.render(),
-      findingList(pool.findings),
+      findingList(pool.findings.filter((each) => pool.primary || !isAboutVacancy(each))),
       h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),
+      data.jobs.length > 0 && card('jobs', 'Jobs', zoneNote(), this.#jobs.render(data.jobs, now, false)),
       this.#timeline(data, now),
       card(
         'instances',
@@ -160,25 +190,17 @@ export class PoolView {
           ? instanceTable(instances, shownInstances, age, (each) => this.#actions.ofInstance(each))
           : empty('This pool has no instances.'),
         instances.length > shownInstances && this.#expander('instances', instances.length),
+        priorityNote(instances),
       ),
-      h(
-        'div',
-        { id: 'columns', class: 'columns' },
-        card(
-          'history',
-          'History',
-          null,
-          changes.length > 0 ? changeList(shownChanges, now, ranking) : empty('This pool has no history yet.'),
-          changes.length > shownChanges.length && this.#expander('changes', changes.length),
-        ),
-        h(
-          'div',
-          { class: 'column' },
-          pool.jobs.length > 0 && jobsCard(pool.jobs, now),
-          this.#checkpoints.data && checkpointsCard(this.#checkpoints.data, pool.jobs, now),
-          settingsCard(pool),
-        ),
+      card(
+        'history',
+        'History',
+        zoneNote(),
+        changes.length > 0 ? changeList(shownChanges, now, ranking) : empty('This pool has no history yet.'),
+        changes.length > shownChanges.length && this.#expander('changes', changes.length),
       ),
+      this.#checkpoints.data && checkpointsCard(this.#checkpoints.data, pool.jobs, now),
+      settingsCard(pool),
     ];
   }
 
@@ -197,12 +219,13 @@ export class PoolView {
       return card('timeline', 'Timeline', null, empty('This pool has had no primary yet.'));
     }
     const recent = recentStart(terms, now);
-    const from = { recent, all: Math.min(recent, Number(terms[0].startMs)) }[this.#range] ?? now - Number(this.#range);
-    /** @param {string} range */
-    const select = (range) => {
+    const start = { recent, all: Math.min(recent, Number(terms[0].startMs)) }[this.#range.since] ?? startOf(this.#range, now);
+    const to = Math.min(now, Number(this.#range.until) || now);
+    const from = Math.min(start, to - 1_000);
+    const picker = rangePicker(RANGES, this.#range, from, (range) => {
       this.#range = range;
       this.#context.redraw();
-    };
-    return card('timeline', 'Timeline', [legend(), choice('Range', RANGES, this.#range, select)], lanes(terms, instances, from, now));
+    });
+    return card('timeline', 'Timeline', picker, lanes(terms, instances, { from, to, now }), h('div', { class: 'card-head' }, legend(), zoneNote()));
   };
 }

@@ -1,4 +1,4 @@
-/** Routes of the console: `#/`, `#/pools?state=paused`, `#/pools/billing`, `#/hosts?by=zone`, `#/cluster`. */
+/** Routes of the console: `#/`, `#/events?since=7d`, `#/pools?state=paused`, `#/pools/billing`, `#/hosts?by=zone`, `#/cluster`. */
 
 /**
  * Parses the fragment of the URL; an invalid one means the overview.
@@ -17,7 +17,7 @@ export function parse(hash) {
       return { view: 'pools', pool: '', parameters };
     }
   }
-  return { view: ['pools', 'hosts', 'cluster'].includes(first) ? first : 'overview', pool: '', parameters };
+  return { view: ['events', 'pools', 'jobs', 'hosts', 'host', 'cluster'].includes(first) ? first : 'overview', pool: '', parameters };
 }
 
 /**
@@ -31,5 +31,5 @@ export function toPage(view, parameters = {}) {
   return `#/${view}${query ? `?${query}` : ''}`;
 }
 
-/** @param {string} name */
-export const toPool = (name) => `#/pools/${encodeURIComponent(name)}`;
+/** @type {(name: string, parameters?: Record<string, string>) => string} */
+export const toPool = (name, parameters) => toPage(`pools/${encodeURIComponent(name)}`, parameters);

@@ -5,7 +5,7 @@
 import { h } from './dom.js';
 import { rough } from './durations.js';
 import { localTime, words } from './format.js';
-import { clock, counted, percent } from './parts.js';
+import { byName, clock, counted, percent } from './parts.js';
 
 const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000];
 const STRIP_SPANS = [MINUTE, 2 * MINUTE, 5 * MINUTE, 15 * MINUTE, HOUR, 6 * HOUR, DAY];
@@ -13,17 +13,24 @@ const TICK_STEPS = [5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 10_800, 21_6
   (seconds) => seconds * SECOND,
 );
 const MAX_LANES = 12;
+/** Part of the width that the label of a gap may need. */
+const LABEL_WIDTH = 0.24;
 
-/** @typedef {{kind: 'held' | 'silent' | 'gap', from: number, to: number, term: Term, index: number}} Span */
+/**
+ * `gap` is an outage, which includes the time in which the primary was silent. `handover` is the time between two
+ * primaries that was planned.
+ *
+ * @typedef {{kind: 'held' | 'silent' | 'gap' | 'handover', from: number, to: number, term: Term, index: number}} Span
+ * @typedef {{from: number, to: number, now: number}} View the time that is shown
+ */
 
 /**
  * Splits the terms, and adds the gaps after them.
  *
  * @param {Term[]} terms
- * @param {number} from
- * @param {number} now
+ * @param {View} view
  */
-function spans(terms, from, now) {
+function spans(terms, { from, to, now }) {
   return terms.flatMap((term, index) => {
     const end = Number(term.endMs) || now;
     const silent = Number(term.silentFromMs) || end;
@@ -32,19 +39,26 @@ function spans(terms, from, now) {
     if (silent < end) {
       parts.push({ kind: 'silent', from: silent, to: end, term, index });
     }
-    const next = Number(terms[index + 1]?.startMs ?? now);
-    if (end < next) {
-      parts.push({ kind: 'gap', from: end, to: next, term, index });
+    const next = Math.max(end, Number(terms[index + 1]?.startMs ?? now));
+    const outage = Number(term.outageFromMs);
+    if (term.endMs !== '0') {
+      parts.push({ kind: outage ? 'gap' : 'handover', from: outage || end, to: next, term, index });
     }
-    return parts.filter((span) => span.to >= from);
+    return parts.filter((span) => span.to >= from && span.from <= to);
   });
 }
 
-/** @type {(span: Span, from: number, now: number) => Record<string, string>} */
-const place = (span, from, now) => ({
-  right: percent((now - span.to) / (now - from)),
-  width: percent((span.to - Math.max(from, span.from)) / (now - from)),
+/** @type {(time: number, view: View) => number} */
+const fraction = (time, { from, to }) => Math.max(0, Math.min(1, (time - from) / (to - from)));
+
+/** @type {(span: Span, view: View) => Record<string, string>} */
+const place = (span, view) => ({
+  right: percent(1 - fraction(span.to, view)),
+  width: percent(fraction(span.to, view) - fraction(span.from, view)),
 });
+
+/** @param {Span} span */
+const isGap = ({ kind }) => kind === 'gap' || kind === 'handover';
 
 /** @param {Term} term */
 const causeOf = (term) => (term.endCause === 'CHANGE_CAUSE_EXPIRED' ? 'failover' : words(term.endCause, 'CHANGE_CAUSE_'));
@@ -54,7 +68,8 @@ function describe({ kind, from, to, term }) {
   const what = {
     held: `${term.instanceId} primary, epoch ${term.epoch},`,
     silent: `${term.instanceId} silent`,
-    gap: `no primary (${causeOf(term)})`,
+    gap: `no working primary (${causeOf(term)})`,
+    handover: `planned gap (${causeOf(term)})`,
   };
   return `${what[kind]} for ${rough(to - from)} from ${localTime(from)}`;
 }
@@ -71,23 +86,21 @@ export function stripSpan(pools, now) {
 }
 
 /**
- * Timeline of one row. Its shade changes with the primary.
+ * Timeline of one row.
  *
  * @param {Term[]} terms
  * @param {number} span
  * @param {number} now
  */
 export function strip(terms, span, now) {
-  const all = spans(terms, now - span, now);
-  const changes = all.filter((each) => each.kind === 'held' && each.index > 0 && each.from >= now - span).length;
-  /** @param {Span} each */
-  const shade = (each) => ((terms.length - each.index) % 2 === 0 ? 'other' : '');
+  const view = { from: now - span, to: now, now };
+  const all = spans(terms, view);
+  const changes = all.filter((each) => each.kind === 'held' && each.index > 0 && each.from >= view.from).length;
+  const outages = all.filter((each) => each.kind === 'gap').length;
   return h(
     'span',
-    { class: 'strip', role: 'img', 'aria-label': `${counted(changes, 'change')} of primary in ${rough(span)}` },
-    all.map((each) =>
-      h('i', { class: `${each.kind} ${shade(each)}`, style: place(each, now - span, now), title: describe(each) }),
-    ),
+    { class: 'strip', role: 'img', 'aria-label': `${counted(changes, 'change')} of primary and ${counted(outages, 'outage')} in ${rough(span)}` },
+    all.map((each) => h('i', { class: each.kind, style: place(each, view), title: describe(each) })),
   );
 }
 
@@ -109,20 +122,19 @@ export function recentStart(terms, now) {
  *
  * @param {Term[]} terms
  * @param {Instance[]} instances
- * @param {number} from
- * @param {number} now
+ * @param {View} view
  */
-export function lanes(terms, instances, from, now) {
-  const all = spans(terms, from, now);
-  const primaries = all.filter((span) => span.kind !== 'gap').map((span) => span.term.instanceId);
-  const others = instances.filter((each) => !each.left).map((each) => each.instanceId);
-  const names = [...new Set([...primaries, ...others])].slice(0, Math.max(MAX_LANES, new Set(primaries).size)).sort();
-  const gaps = all.filter((span) => span.kind === 'gap');
+export function lanes(terms, instances, view) {
+  const all = spans(terms, view);
+  const bars = all.filter((span) => !isGap(span));
+  const primaries = bars.map((span) => span.term.instanceId);
+  const others = instances.filter((each) => !each.left).map((each) => each.instanceId).sort(byName);
+  const names = [...new Set([...primaries, ...others])].slice(0, Math.max(MAX_LANES, new Set(primaries).size)).sort(byName);
   /** @param {Span} span */
   const bar = (span) =>
     h(
       'span',
-      { class: `bar ${span.kind}`, style: place(span, from, now), title: describe(span) },
+      { class: `bar ${span.kind}`, style: place(span, view), title: describe(span) },
       h('span', {}, span.kind === 'held' ? `epoch ${span.term.epoch}` : `silent ${rough(span.to - span.from)}`),
     );
   /** @param {string} name */
@@ -130,46 +142,51 @@ export function lanes(terms, instances, from, now) {
     h(
       'div',
       { class: 'lane', 'data-key': name },
-      h('span', { class: 'lane-name', title: name }, name),
-      h('div', { class: 'track' }, all.filter((span) => span.kind !== 'gap' && span.term.instanceId === name).map(bar)),
+      h('span', { class: 'lane-name' }, name),
+      h('div', { class: 'track' }, bars.filter((span) => span.term.instanceId === name).map(bar)),
     );
   return h(
     'div',
     { class: 'lanes', role: 'img', 'aria-label': `Timeline: ${all.slice(-8).map(describe).join('; ')}` },
-    h('div', { class: 'overlay' }, ticks(from, now), gapMarks(gaps, from, now)),
+    h('div', { class: 'overlay' }, ticks(view), gapMarks(all.filter(isGap), view)),
     names.map(lane),
   );
 }
 
-/** @type {(gaps: Span[], from: number, now: number) => HTMLElement[]} */
-function gapMarks(gaps, from, now) {
+/** @type {(gaps: Span[], view: View) => HTMLElement[]} */
+function gapMarks(gaps, view) {
+  // A label points towards the middle, so that it stays inside the card.
   /** @param {Span} gap */
-  const position = (gap) => (gap.to - from) / (now - from);
-  // The longest gaps have a label, as far as there is room.
+  const isLeft = (gap) => fraction(gap.to, view) < 0.5;
+  /** @param {Span} gap */
+  const labelStart = (gap) => (isLeft(gap) ? fraction(gap.from, view) : fraction(gap.to, view) - LABEL_WIDTH);
+  /** @type {(one: Span, other: Span) => number} Outages first, then the longest. */
+  const byImportance = (one, other) => Number(other.kind === 'gap') - Number(one.kind === 'gap') || other.to - other.from - (one.to - one.from);
   /** @type {Span[]} */
   const labeled = [];
-  for (const gap of [...gaps].sort((one, other) => other.to - other.from - (one.to - one.from))) {
-    if (labeled.every((each) => Math.abs(position(each) - position(gap)) > 0.24)) {
+  for (const gap of [...gaps].sort(byImportance)) {
+    if (labeled.every((each) => Math.abs(labelStart(each) - labelStart(gap)) > LABEL_WIDTH)) {
       labeled.push(gap);
     }
   }
-  return gaps.map((gap) =>
+  /** @param {Span} gap */
+  const label = (gap) =>
     h(
-      'span',
-      { class: 'gap', style: place(gap, from, now), title: describe(gap) },
-      labeled.includes(gap) &&
-        h('b', { class: gap === labeled[0] ? 'longest' : '' }, h('span', {}, `${causeOf(gap.term)}: `), `${rough(gap.to - gap.from)} gap`),
-    ),
-  );
+      'b',
+      { class: `${gap === labeled[0] ? 'longest' : ''} ${isLeft(gap) ? 'rightwards' : ''}` },
+      h('span', {}, `${causeOf(gap.term)}: `),
+      `${rough(gap.to - gap.from)} ${gap.kind === 'gap' ? 'outage' : 'planned'}`,
+    );
+  return gaps.map((gap) => h('span', { class: gap.kind, style: place(gap, view), title: describe(gap) }, labeled.includes(gap) && label(gap)));
 }
 
-/** @type {(from: number, now: number) => HTMLElement[]} */
-function ticks(from, now) {
-  const step = TICK_STEPS.find((each) => (now - from) / each <= 7) ?? (now - from) / 6;
-  const marks = [h('span', { class: 'tick now', style: { left: '100%' } }, h('span', {}, 'now'))];
-  for (let index = Math.ceil(from / step); index * step < now - (now - from) / 12; index += 1) {
+/** @type {(view: View) => HTMLElement[]} */
+function ticks({ from, to, now }) {
+  const step = TICK_STEPS.find((each) => (to - from) / each <= 7) ?? (to - from) / 6;
+  const marks = [h('span', { class: 'tick now', style: { left: '100%' } }, h('span', {}, to === now ? 'now' : localTime(to).slice(11)))];
+  for (let index = Math.ceil(from / step); index * step < to - (to - from) / 12; index += 1) {
     const text = step >= DAY ? localTime(index * step).slice(0, 10) : clock(index * step, now).replace(/^\d{4}-/, '');
-    const at = (index * step - from) / (now - from);
+    const at = (index * step - from) / (to - from);
     // A narrow screen has room for every other text, and none next to "now".
     const isMinor = index % 2 === 1 || at > 0.72;
     marks.push(
@@ -183,7 +200,7 @@ export const legend = () =>
   h(
     'p',
     { class: 'legend', 'aria-hidden': 'true' },
-    [['held', 'primary'], ['silent', 'silent, lease runs out'], ['gap', 'no primary']].map(([kind, text]) =>
+    [['held', 'primary'], ['silent', 'silent, lease runs out'], ['gap', 'outage'], ['handover', 'planned handover']].map(([kind, text]) =>
       h('span', {}, h('i', { class: kind }), text),
     ),
   );

@@ -6,29 +6,40 @@
  * @typedef {{actor: string, comment: string, remainingMs?: string}} Suspension
  * @typedef {{instanceId: string, verdict: string, text: string}} Candidate
  * @typedef {{pool: string, kind: string, cause: string, from: string, to: string, epoch: string, time: string,
- *   logIndex: string, text: string, severity: string, candidates: Candidate[]}} Change
+ *   logIndex: string, text: string, severity: string, planned: boolean, outageMs: string,
+ *   candidates: Candidate[]}} Change
+ * @typedef {{pool: string, time: string, severity: string, text: string, host: string, outageMs: string,
+ *   ongoing: boolean}} PoolEvent
+ * @typedef {{text: string, cause: string, severity: string, firstTime: string, lastTime: string, pool: string,
+ *   host: string, count: number, events: PoolEvent[]}} EventGroup
+ * @typedef {{groups: EventGroup[], omittedEvents: string, incompletePools: number,
+ *   incomplete: {pool: string, completeSince: string}[], sinceMs: string, wallTimeMs: string}} Events
  * @typedef {{instanceId: string, epoch: string, since: string, address: string, labels: Record<string, string>,
  *   confirmed: boolean}} Primary
  * @typedef {{checkInIntervalMs: string, leaseTtlMs: string, safetyMarginMs: string, retentionMs: string,
  *   flapWindowMs: string, minCandidates: number, bootstrapWaitMs: string, drainTimeoutMs: string, failback: boolean,
  *   holdDownMs: string}} Settings
  * @typedef {{name: string, result: string, lastRun?: string, nextRun?: string, overdue: boolean, missed: string,
- *   interrupted: string}} Job
+ *   interrupted: string, pool: string, schedule: string, timeZone: string, paused: boolean, pause?: Suspension,
+ *   runRequested: boolean, runs: JobRun[], findings: Finding[]}} Job
+ * @typedef {{due: string, result: string, started?: string, instanceId: string, durationMs?: string,
+ *   exitStatus?: number, requested: boolean}} JobRun
  * @typedef {{name: string, state: string, primary?: Primary, designated: string, leaseRemainingMs: string,
  *   settings: Settings, paused: boolean, instances: number, live: number, successors: number, nextInLine: string[],
  *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string}} Pool
  * @typedef {{instanceId: string, role: string, live: boolean, fresh: boolean, left: boolean, priority: number,
  *   electable: boolean, address: string, labels: Record<string, string>, lastCheckInAgoMs: string,
- *   cordon?: Suspension, eviction?: object}} Instance
+ *   liveForMs: string, unelectableReason: string, cordon?: Suspension, eviction?: object}} Instance
  * @typedef {{instanceId: string, epoch: string, startMs: string, endMs: string, silentFromMs: string,
- *   endCause: string}} Term
+ *   endCause: string, outageFromMs: string}} Term
  * @typedef {{terms: Term[], wallTimeMs: string, mayReadCheckpoints: boolean}} Timeline
  * @typedef {{pool: Pool, next: string, worstCaseMs?: string, handoverTo: string, candidates: Candidate[],
- *   text: string[], course: {inMs: string, change: Change}[], logIndex: string}} Explanation
+ *   obstacle: string, text: string[], course: {inMs: string, change: Change}[], logIndex: string}} Explanation
  * @typedef {{checkpoints?: {values: Record<string, string>, mayBeOld: boolean}, writtenByEpoch: string,
  *   writtenAt?: string}} Checkpoints
- * @typedef {{explanation: Explanation, instances: Instance[], changes: Change[], timeline: Timeline}} PoolData
- * @typedef {{pool: Pool, terms: Term[]}} FoundPool
+ * @typedef {{explanation: Explanation, instances: Instance[], changes: Change[], timeline: Timeline,
+ *   jobs: Job[]}} PoolData
+ * @typedef {{pool: Pool, terms: Term[], instances?: Instance[]}} FoundPool
  * @typedef {{pools: FoundPool[], nextPageToken: string, counts: {condition: string, pools: number}[],
  *   wallTimeMs: string}} Search
  * @typedef {{name: string, instances: number, live: number, lost: number, primaries: number, overdue: number,

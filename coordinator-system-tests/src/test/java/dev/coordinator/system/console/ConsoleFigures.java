@@ -1,6 +1,7 @@
 package dev.coordinator.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.Registrar;
@@ -9,16 +10,19 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Time until the console shows its list of 100,000 pools, in a browser with an empty cache. */
+/** Time until the console shows 100,000 pools and their events, in a browser with an empty cache. */
 @Tag("console")
 final class ConsoleFigures {
 
@@ -36,8 +40,8 @@ final class ConsoleFigures {
             };
             addEventListener('DOMContentLoaded', () => { times.scripts = Math.round(performance.now()); });
             new MutationObserver(() => {
-              if (document.querySelector('#pools tbody tr, .overview .totals')) note('data');
-              if (document.querySelector('#summary, .overview .totals')?.textContent.includes('100,000 pools')) note('complete');
+              if (document.querySelector('#pools tbody tr, .overview .totals, .events .changes li')) note('data');
+              if (document.querySelector('#summary, .overview .totals')?.textContent.includes('100,000')) note('complete');
             }).observe(document, { subtree: true, childList: true, characterData: true });
             """;
 
@@ -46,22 +50,60 @@ final class ConsoleFigures {
         try (Browser browser = Browser.open(folder);
                 TestNode node = ClusterSpec.nodes(1).withJavaOptions("-Xmx1g").startOne(folder)) {
             register(node);
-            for (String page : List.of("/#/", "/#/pools")) {
-                long[] data = new long[LOADS];
-                for (int load = 0; load < LOADS; load++) {
-                    browser.devtools("Network.clearBrowserCache", "{}");
-                    browser.goWith(STOPWATCH, node.url() + page);
-                    browser.awaitThat("times.data && times.complete");
-                    data[load] = browser.run("return times.data").getAsLong();
-                    System.out.println("FIGURE console.100000-pools.ms " + page + " " + browser.run("return times"));
-                }
-                assertThat(browser.log()).isEmpty();
-                Arrays.sort(data);
-                assertThat(data[LOADS / 2])
-                        .as("median time until %s shows data, in ms", page)
-                        .isLessThan(1_000);
-            }
+            long events = medianMillis(browser, node, "/#/events");
+            long overview = medianMillis(browser, node, "/#/");
+            long pools = medianMillis(browser, node, "/#/pools");
+            browser.go("about:blank");
+            printCheckInsDuringScans(node);
+
+            // No instance checks in again, so every pool gets an outage when its lease has ended.
+            await().atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofSeconds(5))
+                    .until(() -> node.rest()
+                            .send("GET", "/v1/events", "")
+                            .toString()
+                            .contains(POOLS + " pools still without"));
+            long outages = medianMillis(browser, node, "/#/events?cause=silent");
+
+            assertThat(browser.log()).isEmpty();
+            assertThat(List.of(events, overview, pools, outages))
+                    .as("median times until the pages show data, in ms")
+                    .allMatch(millis -> millis < 1_000);
         }
+    }
+
+    private static long medianMillis(Browser browser, TestNode node, String page) throws Exception {
+        long[] data = new long[LOADS];
+        for (int load = 0; load < LOADS; load++) {
+            browser.devtools("Network.clearBrowserCache", "{}");
+            browser.goWith(STOPWATCH, node.url() + page);
+            browser.awaitThat("times.data && times.complete");
+            data[load] = browser.run("return times.data").getAsLong();
+            System.out.println("FIGURE console.100000-pools.ms " + page + " " + browser.run("return times"));
+        }
+        Arrays.sort(data);
+        return data[LOADS / 2];
+    }
+
+    /** Times of a request for all events, and of check-ins while such requests follow each other. */
+    private static void printCheckInsDuringScans(TestNode node) throws Exception {
+        FutureTask<Void> scans = new FutureTask<>(() -> {
+            for (int scan = 0; scan < 10; scan++) {
+                long start = System.nanoTime();
+                node.rest().send("GET", "/v1/events", "");
+                System.out.println("FIGURE events.request.ms " + (System.nanoTime() - start) / 1_000_000);
+            }
+            return null;
+        });
+        new Thread(scans).start();
+        LongSummaryStatistics millis = new LongSummaryStatistics();
+        while (!scans.isDone()) {
+            long start = System.nanoTime();
+            node.rest().send("POST", "/v1/pools/shard-0/instances/probe:checkIn", "{\"electable\": false}");
+            millis.accept((System.nanoTime() - start) / 1_000_000);
+        }
+        scans.get();
+        System.out.println("FIGURE events.check-ins-meanwhile.ms " + millis);
     }
 
     private static void register(TestNode node) throws InterruptedException {

@@ -1,0 +1,156 @@
+/** Table of jobs with their runs and actions, for the page of all jobs and for that of a pool. */
+
+/** @import {Context, Job, JobRun, Tone} from './types.js' */
+
+import { announce } from './announce.js';
+import { encodeName, post } from './api.js';
+import { open } from './dialog.js';
+import { fill, h } from './dom.js';
+import { rough } from './durations.js';
+import { words } from './format.js';
+import { actionButton, badge, clock, command, commandLine, icon, number, toneOf } from './parts.js';
+import { RequestForm, operationFailed } from './request-form.js';
+import { toPool } from './route.js';
+
+/** @type {Record<string, Tone>} */
+const RESULT_TONES = { ok: 'good', failed: 'bad', interrupted: 'doubtful', unreadable: 'doubtful' };
+
+const VERBS = {
+  run: {
+    words: 'Run now',
+    effect: ['The primary would start one run now.', 'The schedule stays as it is.'],
+    done: 'A run is requested',
+  },
+  pause: {
+    words: 'Pause',
+    effect: ['No scheduled run would start until the job is resumed.', 'None counts as missed. A run in progress continues.'],
+    done: 'The job is paused',
+  },
+  resume: {
+    words: 'Resume',
+    effect: ['The job would run again at its next due time.', 'The due times within the pause are not made up.'],
+    done: 'The job is resumed',
+  },
+};
+
+export class JobTable {
+  #context;
+  #changed;
+
+  /**
+   * @param {Context} context
+   * @param {() => void} changed is called after an action
+   */
+  constructor(context, changed) {
+    this.#context = context;
+    this.#changed = changed;
+  }
+
+  /**
+   * @param {Job[]} jobs
+   * @param {number} now
+   * @param {boolean} withPools whether each job links to its pool
+   */
+  render(jobs, now, withPools) {
+    const headings = ['Job', 'Status', 'Schedule', 'Next run', 'Last runs', h('span', { class: 'unseen' }, 'Actions')];
+    return h(
+      'table',
+      { class: 'stacks job-table' },
+      h('caption', { class: 'unseen' }, 'Jobs'),
+      h('thead', {}, h('tr', {}, headings.map((heading) => h('th', { scope: 'col' }, heading)))),
+      h('tbody', {}, jobs.map((job) => this.#row(job, now, withPools))),
+    );
+  }
+
+  /** @type {(job: Job, now: number, withPool: boolean) => HTMLElement} */
+  #row = (job, now, withPool) => {
+    /** @type {(keyof VERBS)[]} */
+    const verbs = this.#context.offersActions ? ['run', job.pause ? 'resume' : 'pause'] : [];
+    const key = `${job.pool} ${job.name}`;
+    const notes = [
+      job.pause && `paused by ${job.pause.actor}${job.pause.comment && `: ${job.pause.comment}`}`,
+      job.missed !== '0' && `${number(job.missed)} missed`,
+      job.interrupted !== '0' && `${number(job.interrupted)} interrupted`,
+    ].filter(Boolean);
+    return h(
+      'tr',
+      { 'data-key': key },
+      h('th', { scope: 'row' }, job.name, withPool && h('small', { class: 'reason' }, h('a', { href: toPool(job.pool) }, job.pool))),
+      h('td', {}, h('span', { class: 'chips' }, status(job)), notes.length > 0 && h('small', { class: 'reason' }, notes.join('; '))),
+      h('td', { 'data-label': 'Schedule' }, job.schedule ? h('code', {}, job.schedule) : 'unknown', ' ', h('small', {}, job.timeZone)),
+      h('td', { 'data-label': 'Next run' }, job.nextRun ? clock(job.nextRun, now) : '–'),
+      h('td', { class: 'wide' }, runs(job, now)),
+      h('td', { class: 'buttons' }, verbs.map((verb) => actionButton(`${verb} job ${key}`, `${VERBS[verb].words}…`, () => this.#ask(verb, job), key))),
+    );
+  };
+
+  /**
+   * @param {keyof VERBS} verb
+   * @param {Job} job
+   */
+  #ask(verb, { pool, name }) {
+    const { words: confirm, effect, done } = VERBS[verb];
+    const form = new RequestForm();
+    const dialog = open({
+      title: `${confirm}: ${name} of ${pool}`,
+      confirm,
+      content: [form.effect, form.fields()],
+      confirmed: async () => {
+        try {
+          await post(`pools/${encodeName(pool)}/jobs/${encodeName(name)}:${verb}`, { comment: form.comment, requestedBy: form.requestedBy() });
+          announce(`${done}: ${name}`);
+          this.#changed();
+          return true;
+        } catch (failure) {
+          dialog.fail(operationFailed(failure, this.#context));
+          return false;
+        }
+      },
+    });
+    const showCommand = () => fill(form.equivalent, command(commandLine(`jobs ${verb}`, [pool, name], { comment: form.comment })));
+    fill(form.effect, effect.map((sentence) => h('p', {}, sentence)));
+    form.reason.oninput = showCommand;
+    showCommand();
+    form.reason.focus();
+  }
+}
+
+/** @param {Job} job */
+function status(job) {
+  const result = words(job.result, 'JOB_RESULT_');
+  const badges = [
+    ...job.findings.map((each) => h('span', { title: each.text }, badge(toneOf(each.severity), each.title.replace(/^job /, '') || each.text))),
+    job.paused && badge('plain', 'paused'),
+    job.runRequested && badge('plain', 'run requested'),
+    result === 'running' && badge('plain', result),
+  ].filter(Boolean);
+  return badges.length > 0 ? badges : badge(RESULT_TONES[result] ?? 'plain', result === 'none' ? 'not run yet' : result);
+}
+
+/**
+ * The last run, and the last failed one. The others unfold.
+ *
+ * @type {(job: Job, now: number) => unknown[] | string}
+ */
+function runs(job, now) {
+  if (job.runs.length === 0) {
+    return job.lastRun ? clock(job.lastRun, now) : '–';
+  }
+  const failed = job.runs.find((run) => run.result === 'JOB_RESULT_FAILED');
+  const first = job.runs.filter((run, index) => index === 0 || run === failed);
+  const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(run, now)));
+  return [list(first), job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs))];
+}
+
+/** @type {(run: JobRun, now: number) => HTMLElement} */
+function runLine(run, now) {
+  const result = words(run.result, 'JOB_RESULT_');
+  const tone = RESULT_TONES[result] ?? 'plain';
+  const facts = [
+    `${clock(run.started ?? run.due, now)} ${result}${run.instanceId && ` on ${run.instanceId}`}`,
+    run.durationMs !== undefined && rough(Number(run.durationMs)),
+    run.exitStatus !== undefined && `exit status ${run.exitStatus}`,
+    run.requested && 'requested',
+  ];
+  return h('li', { class: tone }, icon(tone), facts.filter(Boolean).join(' · '));
+}

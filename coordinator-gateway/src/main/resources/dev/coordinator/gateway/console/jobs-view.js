@@ -1,0 +1,104 @@
+/** Page of the scheduled jobs of all pools. */
+
+/** @import {Context, Job, Page} from './types.js' */
+
+import { get } from './api.js';
+import { h } from './dom.js';
+import { Feed } from './feed.js';
+import { JobTable } from './job-table.js';
+import { choice, empty, pager, searchField, zoneNote } from './parts.js';
+import { toPage } from './route.js';
+
+const PAUSE_MS = 2_000;
+const PATIENCE_MS = 30_000;
+const PAGE = 100;
+
+/** @type {[string, string][]} */
+const STATES = [['', 'All'], ['attention', 'Needs attention']];
+
+/** @implements {Page} */
+export class JobsView {
+  title = 'Jobs';
+  source;
+  #context;
+  /** @type {Feed<{jobs: Job[], nextPageToken: string}>} */
+  #feed;
+  #table;
+  #filters;
+  /** @type {string[]} Tokens of the pages after the first, up to the one that is shown. */
+  #tokens = [];
+
+  /**
+   * @param {Context} context
+   * @param {URLSearchParams} parameters
+   */
+  constructor(context, parameters) {
+    this.#context = context;
+    this.#filters = { prefix: parameters.get('prefix') ?? '', state: parameters.get('state') === 'attention' ? 'attention' : '' };
+    this.#feed = new Feed((consistency, signal) => this.#read(consistency, signal), PAUSE_MS, context);
+    this.#table = new JobTable(context, () => this.#feed.poke());
+    this.source = this.#feed.source;
+  }
+
+  /** @param {AbortSignal} signal */
+  run(signal) {
+    this.#feed.run(signal);
+  }
+
+  poolChanged() {
+    this.#feed.poke();
+  }
+
+  /**
+   * @param {string} consistency
+   * @param {AbortSignal} signal
+   */
+  async #read(consistency, signal) {
+    const { prefix, state } = this.#filters;
+    if (!/^[\w.:/-]*$/.test(prefix)) {
+      return { jobs: [], nextPageToken: '' }; // No pool has such a name.
+    }
+    const request = { prefix, with_findings: state !== '', page_size: PAGE, page_token: this.#tokens.at(-1), consistency };
+    return get('jobs', request, { signal, patience: PATIENCE_MS });
+  }
+
+  /** @param {Record<string, string>} change */
+  #filter(change) {
+    Object.assign(this.#filters, change);
+    history.replaceState(null, '', toPage('jobs', this.#filters));
+    this.#turn([]);
+  }
+
+  /** @param {string[]} tokens */
+  #turn(tokens) {
+    this.#tokens = tokens;
+    this.#feed.restart();
+    this.#context.redraw();
+  }
+
+  render() {
+    const found = this.#feed.data;
+    const { prefix, state } = this.#filters;
+    const now = Number(this.#context.cluster.data?.status.wallTimeMs ?? Date.now());
+    const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
+    const none = prefix || state ? ['No job matches.'] : ['There are no jobs yet. Start some with ', h('code', {}, 'coordctl cron FILE'), '.'];
+    return h(
+      'article',
+      { class: 'all-jobs' },
+      h(
+        'header',
+        { class: 'page-head' },
+        h('h1', { tabindex: '-1' }, 'Jobs'),
+        h('div', { class: 'fields', role: 'search' }, searchField('search', 'Pool name begins with', prefix, (value) => this.#filter({ prefix: value }))),
+      ),
+      choice('State', STATES, state, (value) => this.#filter({ state: value })),
+      found &&
+        h(
+          'div',
+          { id: 'results', class: 'card flush' },
+          found.jobs.length > 0 ? this.#table.render(found.jobs, now, true) : empty(...none),
+          h('div', { class: 'pages' }, h('p', {}, zoneNote()), (next || this.#tokens.length > 0) && pager(this.#tokens, next, (tokens) => this.#turn(tokens))),
+        ),
+    );
+  }
+}

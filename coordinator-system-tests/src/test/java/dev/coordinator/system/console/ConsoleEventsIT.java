@@ -1,0 +1,233 @@
+package dev.coordinator.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.TestNode;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator's morning in a real browser: a host has died, a job has failed, and then a pool has crashed for long. */
+final class ConsoleEventsIT {
+
+    private static final int POOLS_OF_THE_HOST = 12;
+    private static final String LONG_LEASE = "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}";
+
+    @TempDir
+    static Path folder;
+
+    private static TestNode node;
+    private static Browser browser;
+
+    @BeforeAll
+    static void night() throws Exception {
+        browser = Browser.open(folder);
+        node = ClusterSpec.embedded("dev-node").startOne(folder);
+        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
+        hostDies();
+        jobFailsOnce();
+        settings("mailer", LONG_LEASE);
+        for (int crash = 0; crash < 70; crash++) {
+            checkIn("mailer", "m", "{}");
+            node.rest().send("POST", "/v1/pools/mailer/instances/m:leave", "{\"processDied\": true}");
+        }
+        checkIn("mailer", "m", "{}");
+    }
+
+    private static void hostDies() throws Exception {
+        for (int pool = 1; pool <= POOLS_OF_THE_HOST; pool++) {
+            settings("s-" + pool, "{\"checkInIntervalMs\": 300, \"leaseTtlMs\": 1000}");
+            checkIn("s-" + pool, "invoice-exporter-prod-2", "{\"labels\": {\"host\": \"app-04\"}}");
+        }
+        for (int number = 1; number <= POOLS_OF_THE_HOST; number++) {
+            String pool = "s-" + number;
+            await().atMost(Browser.PATIENCE)
+                    .until(() -> node.rest()
+                            .send("GET", "/v1/pools/" + pool + "/history", "")
+                            .toString()
+                            .contains("VACATED"));
+            settings(pool, LONG_LEASE);
+            await().atMost(Browser.PATIENCE)
+                    .until(() -> checkIn(
+                                    pool,
+                                    "invoice-exporter-prod-10",
+                                    "{\"priority\": 1, \"labels\": {\"host\": \"app-01\"}}")
+                            .contains("ROLE_PRIMARY"));
+        }
+    }
+
+    /** As a primary records it: the run of six hours ago has failed, and the next one has succeeded. */
+    private static void jobFailsOnce() throws Exception {
+        long failed = Instant.now().getEpochSecond() - 6 * 3_600;
+        long succeeded = failed + 3_600;
+        String record = """
+                {"next": 4000000000, "due": %2$d, "result": "ok", "failed": 1, "failedAt": %1$d,
+                 "runs": [[%2$d, %2$d, "db-1", 0, "ok", 61000, 0], [%1$d, %1$d, "db-2", 0, "failed", 4200, 3]]}""".formatted(failed, succeeded);
+        settings("nightly", LONG_LEASE);
+        checkIn("nightly", "db-1", "{\"labels\": {\"coordinator/jobs\": \"backup|0 3 * * *|Europe/Berlin\"}}");
+        node.rest()
+                .send(
+                        "POST",
+                        "/v1/pools/nightly:updateCheckpoints",
+                        "{\"values\": {\"job/backup\": %s}}".formatted(Browser.quoted(record.replace("\n", ""))));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @AfterEach
+    void assertNoErrorsInTheBrowser() throws Exception {
+        assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void overviewNamesTheDeadHostAndTwoClicksShowAnOutage() throws Exception {
+        open("#/");
+        browser.awaitText(".latest", "host app-04 fell silent: 12 failovers; no working primary for up to");
+        assertThat(browser.text(".latest")).containsOnlyOnce("crash loop").contains("Events may be missing");
+        browser.awaitText("#tile-flapping strong", "1");
+
+        browser.click(".latest a[href*='host=app-04'][href*='cause=silent']");
+        browser.awaitText("#summary", "12 events");
+
+        browser.click(".changes a[href^='#/pools/s-7?']");
+        browser.awaitText(".overlay .gap", "outage");
+        assertThat(browser.text(".overlay .gap"))
+                .as("at least the TTL, from the last check-in")
+                .containsPattern("\\ds outage")
+                .doesNotContain("ms");
+        assertThat(browser.text(".lanes")).containsSubsequence("invoice-exporter-prod-2", "invoice-exporter-prod-10");
+    }
+
+    @Test
+    void oneClickShowsTheFailedJobAlthoughALaterRunHasSucceeded() throws Exception {
+        open("#/");
+        browser.awaitText("#tile-failed_jobs strong", "1");
+
+        browser.click("#tile-failed_jobs");
+
+        browser.awaitText(".job-table", "failed on db-2 · 4.2s · exit status 3");
+        assertThat(browser.text(".job-table")).contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s");
+    }
+
+    @Test
+    void aJobIsPausedResumedAndRunWithDialogs() throws Exception {
+        open("#/jobs");
+        confirm("pause", "disk swap");
+        browser.awaitText(".job-table", "paused by");
+
+        open("#/pools/nightly");
+        confirm("resume", "done");
+        browser.awaitText(".changes", "job backup was resumed by the console from 127.0.0.1: done");
+        confirm("run", "catch up");
+        browser.awaitText(".job-table", "run requested");
+    }
+
+    private static void confirm(String verb, String reason) throws Exception {
+        browser.click("[data-action='" + verb + " job nightly backup']");
+        browser.type("dialog input[name=reason]", reason);
+        assertThat(browser.text("dialog")).contains("Reason (required)", "coordctl jobs " + verb + " nightly backup");
+        browser.click("dialog button.primary");
+        browser.awaitThat("!document.querySelector('dialog')");
+    }
+
+    @Test
+    void eventsAreFilteredByCausePoolAndTime() throws Exception {
+        open("#/events");
+        browser.awaitText("#results", "crash loop");
+
+        browser.choose("#cause option[value=silent]");
+        browser.awaitText("#summary", "12 events");
+        browser.type("#search", "s-1");
+        browser.awaitText("#summary", "4 events");
+
+        open("#/events?since=1000&until=2000");
+        browser.awaitText("#results", "Nothing in this range matches.");
+    }
+
+    @Test
+    void aPoolWithoutPrimaryHasTheReasonAsItsHeadline() throws Exception {
+        settings("sick", LONG_LEASE);
+        for (String instance : List.of("a", "b")) {
+            checkIn("sick", instance, "{\"electable\": false, \"unelectableReason\": \"database unreachable\"}");
+        }
+
+        open("#/pools/sick");
+
+        browser.awaitText(".headline", "every running instance reports: database unreachable");
+        assertThat(browser.text("article"))
+                .contains("has waited for one since")
+                .doesNotContain("Switch over", "To see why");
+    }
+
+    @Test
+    void aPlannedHandoverIsOneLineAndNoOutage() throws Exception {
+        settings("calm", LONG_LEASE);
+        checkIn("calm", "a", "{}");
+        checkIn("calm", "b", "{}");
+        node.rest().send("POST", "/v1/pools/calm:switchOver", "{}");
+        checkIn("calm", "a", "{\"release\": true}");
+        checkIn("calm", "b", "{}");
+
+        open("#/pools/calm");
+
+        browser.awaitText(".overlay .handover", "planned");
+        assertThat(browser.holds("document.querySelector('.overlay .gap, .changes .bad, .changes .doubtful')"))
+                .isFalse();
+        assertThat(browser.text(".changes"))
+                .contains("after a: switchover")
+                .doesNotContain("asked to stop", "no longer");
+    }
+
+    @Test
+    void aHostListsItsInstancesAndTheNewPagesFitOnAPhone() throws Exception {
+        open("#/hosts");
+        browser.click("[data-key=app-01] a");
+        browser.awaitText(".host tbody", "s-12");
+        assertThat(browser.text(".host tbody"))
+                .containsSubsequence("s-2", "s-10")
+                .contains("primary");
+
+        browser.resize(390, 800);
+        for (String page : List.of("#/host?label=host=app-04", "#/events?since=1000", "#/jobs")) {
+            open(page);
+            browser.awaitThat("document.querySelector('#results :is(tbody tr, li)')");
+            assertThat(browser.accessibilityViolations()).as(page).isEmpty();
+            assertThat(
+                            browser.holds(
+                                    "[...document.querySelectorAll('html, .card')].every((each) => each.scrollWidth <= each.clientWidth)"))
+                    .as(page)
+                    .isTrue();
+        }
+        browser.resize(1280, 800);
+    }
+
+    private static void open(String page) throws Exception {
+        browser.go("about:blank");
+        browser.go(node.url() + "/" + page);
+    }
+
+    private static void settings(String pool, String body) throws Exception {
+        node.rest().send("PATCH", "/v1/pools/" + pool + "/settings", body);
+    }
+
+    private static String checkIn(String pool, String instance, String body) throws Exception {
+        return node.rest()
+                .send("POST", "/v1/pools/" + pool + "/instances/" + instance + ":checkIn", body)
+                .toString();
+    }
+}
