@@ -213,6 +213,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     }
 
     @Override
+    @Deprecated(since = "1.1.0")
     public void signFor(String resource) {
         if (resource.isEmpty()) {
             throw new IllegalArgumentException("the name of the resource must not be empty");
@@ -364,6 +365,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     }
 
     @Override
+    @Deprecated(since = "1.1.0")
     public boolean isSeated() {
         return snapshot.registered();
     }

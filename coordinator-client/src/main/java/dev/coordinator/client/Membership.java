@@ -51,10 +51,12 @@ public interface Membership extends AutoCloseable {
     OptionalLong fencingToken();
 
     /**
-     * Older name of {@link #requestSignedTokens}, which does the same. Use that method in new code.
+     * Requests signed fencing tokens for a resource.
      *
      * @param resource the name of the resource that verifies the tokens
+     * @deprecated Older name of {@link #requestSignedTokens}, which does the same.
      */
+    @Deprecated(since = "1.1.0")
     void signFor(String resource);
 
     /**
@@ -159,7 +161,12 @@ public interface Membership extends AutoCloseable {
      */
     long incarnation();
 
-    /** Older name of {@link #isRegistered()}, which returns the same. Use that method in new code. */
+    /**
+     * Returns whether the cluster has accepted this incarnation.
+     *
+     * @deprecated Older name of {@link #isRegistered()}.
+     */
+    @Deprecated(since = "1.1.0")
     boolean isSeated();
 
     /**

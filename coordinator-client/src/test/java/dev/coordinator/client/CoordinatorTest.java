@@ -127,7 +127,7 @@ final class CoordinatorTest {
             CheckInRequest first = node.nextCheckIn();
             assertThat(first.getIncarnation()).isEqualTo(run.number()).isEqualTo(billing.incarnation());
             assertThat(first.getSupersedesList()).containsExactly(5L, -6L);
-            Awaitility.await().until(billing::isSeated);
+            Awaitility.await().until(billing::isRegistered);
             node.nudge("billing", "billing-1");
             assertThat(node.nextCheckIn().getSupersedesList()).isEmpty();
         }
@@ -168,7 +168,7 @@ final class CoordinatorTest {
             FakeNode.taken(node.sessions);
             node.nextCheckIn();
             client.advance(FIRST_TIMEOUT);
-            Awaitility.await().until(billing::isSeated);
+            Awaitility.await().until(billing::isRegistered);
             assertThat(node.sessions).isEmpty();
 
             client.advance(Duration.ofSeconds(5)); // The client wants a stream again.

@@ -64,7 +64,7 @@ class StateDirectoryTest {
 
         List<Long> named = recordUnregisteredRun().supersedes();
 
-        assertThat(named).hasSize(Incarnation.MOST_SUPERSEDED).startsWith(answered.number());
+        assertThat(named).hasSize(Incarnation.MAX_SUPERSEDED).startsWith(answered.number());
         assertThat(named.subList(1, 16)).isEqualTo(unanswered.subList(5, 20));
     }
 

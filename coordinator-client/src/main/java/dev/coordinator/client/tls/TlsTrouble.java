@@ -2,7 +2,12 @@ package dev.coordinator.client.tls;
 
 import java.util.Optional;
 
-/** Older name of {@link TlsErrorMessages}, which returns the same. Use that class in new code. */
+/**
+ * Explanations of TLS failures.
+ *
+ * @deprecated Older name of {@link TlsErrorMessages}.
+ */
+@Deprecated(since = "1.1.0")
 public final class TlsTrouble {
 
     private TlsTrouble() {}

@@ -12,7 +12,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.tls.ClientTls;
-import dev.coordinator.client.tls.TlsTrouble;
+import dev.coordinator.client.tls.TlsErrorMessages;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeConfiguration.RaftTls;
@@ -175,7 +175,7 @@ final class ApiTlsTest {
     void plaintextToATlsPortIsNamedInTheError() throws Exception {
         TestNode node = node(ClientAuth.NONE);
 
-        assertThat(TlsTrouble.suspected(
+        assertThat(TlsErrorMessages.suspected(
                         catchThrowable(() -> status(node, "localhost", InsecureChannelCredentials.create()))))
                 .contains("closed the connection without a response; does it require TLS, or has it stopped?");
     }
@@ -465,7 +465,7 @@ final class ApiTlsTest {
     }
 
     private Optional<String> connectionError(TestNode node, String host, ChannelCredentials credentials) {
-        return TlsTrouble.of(catchThrowable(() -> status(node, host, credentials)));
+        return TlsErrorMessages.of(catchThrowable(() -> status(node, host, credentials)));
     }
 
     private StatusResponse status(TestNode node, String host, ChannelCredentials credentials) {

@@ -169,7 +169,7 @@ final class FencingTokensTest {
                         .token(ClientToken.from(() -> "a"))
                         .connect();
                 Membership membership = coordinator.join(Member.of("orders", "a"))) {
-            membership.signFor("ledger");
+            membership.requestSignedTokens("ledger");
             await().until(() -> membership.signedFencingToken().isPresent());
 
             FencingToken read = verifier("ledger")

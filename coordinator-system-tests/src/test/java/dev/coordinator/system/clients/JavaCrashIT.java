@@ -78,7 +78,7 @@ class JavaCrashIT {
             assertThatThrownBy(() -> client.join(member.stateDirectory(state)))
                     .hasMessageContaining("is alive on this host");
             try (Membership copied = client.join(member.stateDirectory(copy))) {
-                await("the registration of the copy").until(copied::isSeated);
+                await("the registration of the copy").until(copied::isRegistered);
                 assertThat(copied.isPrimary()).isFalse();
             }
 
