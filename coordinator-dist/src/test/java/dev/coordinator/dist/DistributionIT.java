@@ -216,7 +216,7 @@ final class DistributionIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"coordinator-server.service", "coordctl-run@.service"})
+    @ValueSource(strings = {"coordinator-server.service", "coordctl-run@.service", "coordctl-cron@.service"})
     void systemdUnitsAreValid(String name) throws Exception {
         Path unit = product.file("deploy/systemd/" + name);
         assertThat(unit).isNotEmptyFile();
