@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/** Checker of what happened to a job that is due every two seconds. It receives the events in their true order. */
+/** Checker of what happened to a job that is due at a fixed period. It receives the events in their true order. */
 public final class JobLedger {
 
     public static final long PERIOD_SECONDS = 2;
@@ -21,13 +21,20 @@ public final class JobLedger {
     private static final Pattern GIVEN_UP = Pattern.compile("the run for (\\S+Z) was interrupted, and is not repeated");
 
     private final boolean repeatsInterrupted;
+    private final long periodSeconds;
     private final Map<Long, Integer> starts = new HashMap<>();
     private final Set<Long> done = new HashSet<>();
     private final Set<Long> recorded = new HashSet<>();
     private final Map<Long, Integer> missedFrom = new HashMap<>();
     private final Set<Long> givenUp = new HashSet<>();
 
+    /** Creates a ledger for the period of {@link #PERIOD_SECONDS}. */
     public JobLedger(boolean repeatsInterrupted) {
+        this(repeatsInterrupted, PERIOD_SECONDS);
+    }
+
+    public JobLedger(boolean repeatsInterrupted, long periodSeconds) {
+        this.periodSeconds = periodSeconds;
         this.repeatsInterrupted = repeatsInterrupted;
     }
 
@@ -73,10 +80,10 @@ public final class JobLedger {
     public String requireDoneOrReported(long missed, long interrupted) {
         Set<Long> named = new HashSet<>(givenUp);
         missedFrom.forEach((first, count) ->
-                LongStream.range(0, count).forEach(index -> named.add(first + index * PERIOD_SECONDS)));
+                LongStream.range(0, count).forEach(index -> named.add(first + index * periodSeconds)));
         long first = starts.keySet().stream().min(Long::compare).orElseThrow();
         long last = done.stream().max(Long::compare).orElseThrow();
-        List<Long> all = LongStream.iterate(first, due -> due <= last, due -> due + PERIOD_SECONDS)
+        List<Long> all = LongStream.iterate(first, due -> due <= last, due -> due + periodSeconds)
                 .boxed()
                 .toList();
         List<Instant> unnamed = all.stream()

@@ -20,8 +20,6 @@ import java.util.function.Consumer;
  */
 final class HostComparison {
 
-    private static final String ZONE_LABEL = "coordinator/job-zone";
-
     private final Consumer<String> reporter;
     private List<String> reported = List.of();
 
@@ -35,7 +33,7 @@ final class HostComparison {
                 .anyMatch(job -> job.variables().getOrDefault("CRON_TZ", "").isEmpty());
         String zoneName = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
         return host.label(JobAnnouncement.FILE_LABEL, crontab.fingerprint())
-                .label(ZONE_LABEL, usesZone ? zoneName : "CRON_TZ");
+                .label(JobAnnouncement.ZONE_LABEL, usesZone ? zoneName : "CRON_TZ");
     }
 
     /** Reports each difference once, and its end. */
@@ -49,7 +47,7 @@ final class HostComparison {
         difference(JobAnnouncement.FILE_LABEL, own.labels(), labels)
                 .ifPresent(values -> differences.add("The crontab differs from that of " + other
                         + ": its fingerprint is " + values + ". Each job follows the file of the host that runs it."));
-        difference(ZONE_LABEL, own.labels(), labels)
+        difference(JobAnnouncement.ZONE_LABEL, own.labels(), labels)
                 .ifPresent(values -> differences.add("The time zone differs from that of " + other + ": it is " + values
                         + ". Set CRON_TZ in the crontab, or give --time-zone."));
         differences.stream().filter(text -> !reported.contains(text)).forEach(reporter);

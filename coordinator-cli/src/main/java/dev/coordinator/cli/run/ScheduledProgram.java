@@ -1,5 +1,6 @@
 package dev.coordinator.cli.run;
 
+import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobDefinition;
@@ -7,7 +8,6 @@ import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
@@ -53,12 +53,12 @@ final class ScheduledProgram {
 
     private final Consumer<String> reporter;
     private final Time time;
+    private final JobRunner runner;
 
     /** Empty once the job was removed. */
     private volatile Optional<Version> wanted;
 
     private JobDefinition definition;
-    private JobRunner runner;
     private boolean recordDeleted;
     private boolean hasLeft;
 
@@ -129,7 +129,7 @@ final class ScheduledProgram {
             return false;
         }
         definition = latest;
-        runner = new JobRunner(latest, reporter, time);
+        runner.redefine(latest);
         return true;
     }
 
@@ -148,6 +148,7 @@ final class ScheduledProgram {
         int status = exit.get().status();
         if (exit.get().wasCutOff()) {
             reporter.accept("The run for " + due + " was interrupted, status " + status + ".");
+            settle(runner.interrupt(membership, epoch, status), term);
         } else {
             reporter.accept("The run for " + due + " exited with " + status + ".");
             settle(runner.finish(membership, epoch, status), term);
@@ -164,9 +165,19 @@ final class ScheduledProgram {
                 return;
             }
         }
-        settle(membership.writeCheckpointsAsync(epoch, Map.of("job/" + definition.name(), "")), term);
-        recordDeleted = true;
-        reporter.accept("The job is no longer in the file, so its record was deleted.");
+        settle(runner.remove(membership, epoch), term);
+        recordDeleted = !hasRecord(membership, epoch);
+        if (recordDeleted) {
+            reporter.accept("The job is no longer in the file, so its record was deleted.");
+        }
+    }
+
+    private boolean hasRecord(Membership membership, Epoch epoch) {
+        try {
+            return membership.checkpoints(epoch).get("job/" + definition.name()).isPresent();
+        } catch (CheckpointException leaseEnded) {
+            return true;
+        }
     }
 
     private Optional<Instant> settle(Future<?> write, Term term) {

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TzVariableTest {
@@ -37,6 +38,16 @@ final class TzVariableTest {
             assertThat(new TzVariable(":" + link).correct(ZoneOffset.ofHours(hours), SUMMER))
                     .isEqualTo(BERLIN);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"America/New_York, -5", "Australia/Sydney, 10", "Europe/London, 0"})
+    void theFileOfAZoneKeepsItsSummerTime(String name, int standardHours, @TempDir Path root) throws IOException {
+        Path file = root.resolve("zoneinfo").resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        TzVariable variable = new TzVariable(":" + Files.createFile(file));
+
+        assertThat(variable.correct(ZoneOffset.ofHours(standardHours), SUMMER)).isEqualTo(ZoneId.of(name));
     }
 
     @Test

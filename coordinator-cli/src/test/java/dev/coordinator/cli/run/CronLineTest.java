@@ -42,6 +42,11 @@ final class CronLineTest {
             30 * * * *        | Europe/Berlin       | 2026-10-25T02:00+02:00 | 2026-10-25T02:30+02:00 2026-10-25T02:30+01:00 2026-10-25T03:30+01:00
             */60 * * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-01T01:00Z 2026-01-01T02:00Z
             0 */24 * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-02T00:00Z 2026-01-03T00:00Z
+            */90 * * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-01T01:00Z 2026-01-01T02:00Z
+            0 0 1 */12 *      | UTC                 | 2026-01-01T00:00Z      | 2027-01-01T00:00Z 2028-01-01T00:00Z
+            0 0 * * 0-0       | UTC                 | 2026-01-01T00:00Z      | 2026-01-04T00:00Z 2026-01-11T00:00Z
+            0 0 * * 7-7       | UTC                 | 2026-01-01T00:00Z      | 2026-01-04T00:00Z 2026-01-11T00:00Z
+            0 0 * * mon-mon   | UTC                 | 2026-01-01T00:00Z      | 2026-01-05T00:00Z 2026-01-12T00:00Z
             5/30 * * * *      | UTC                 | 2026-01-01T00:00Z      | 2026-01-01T00:05Z 2026-01-01T00:35Z 2026-01-01T01:05Z
             0 0 * * sun-sun   | UTC                 | 2026-01-01T00:00Z      | 2026-01-04T00:00Z 2026-01-11T00:00Z
             0 0 * * 7/3       | UTC                 | 2026-01-01T00:00Z      | 2026-01-03T00:00Z 2026-01-04T00:00Z 2026-01-07T00:00Z
@@ -97,6 +102,7 @@ final class CronLineTest {
             0 22-2 * * *   | the hour '22-2' runs backwards; write two ranges, such as 22-23,0-2
             */0 * * * *    | the step of the minute must be a number from 1, not '0'
             @every 5m      | For every five minutes, write '*/5 * * * *'
+            0 0 31 2 *     | it is never due, because the month 2 has no day 31
             @reboot        | leave this one to cron
             """)
     void anErrorNamesTheFieldAndWhatItTakes(String line, String message) {

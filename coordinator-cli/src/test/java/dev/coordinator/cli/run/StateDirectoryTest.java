@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import dev.coordinator.client.Incarnation;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateDirectoryTest {
 
@@ -52,6 +56,27 @@ class StateDirectoryTest {
         assertThatThrownBy(() -> StateDirectory.privateRootIn(root)).hasMessageContaining("is not private");
         assertThatThrownBy(() -> StateDirectory.privateRootIn(root.resolve("missing")))
                 .hasMessageEndingWith("Set --state-dir or HOME.");
+    }
+
+    /** A cleaner of /tmp removes files one by one, and directories once they are empty. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "p.d", "p.d/i.program", "p.d/i.lock"})
+    void whatACleanerHasRemovedIsCreatedAgain(String removed) throws Exception {
+        Path cleaned = root.resolve("cleaned");
+        Incarnation first;
+        try (StateDirectory directory = StateDirectory.open(cleaned, "p", "i", "host", messages::add)) {
+            first = directory.recordNewRun();
+            MoreFiles.deleteRecursively(cleaned.resolve(removed), RecursiveDeleteOption.ALLOW_INSECURE);
+
+            directory.restoreFiles();
+
+            assertThat(directory.programLock()).isNotEmptyFile();
+            assertThatThrownBy(() -> StateDirectory.open(cleaned, "p", "i", "host", messages::add))
+                    .hasMessageContaining("is running on this host");
+        }
+        try (StateDirectory next = StateDirectory.open(cleaned, "p", "i", "host", messages::add)) {
+            assertThat(next.recordNewRun().supersedes()).containsExactly(first.number());
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.coordinator.cli.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.StandbyReason;
 import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
@@ -192,6 +193,18 @@ class SupervisorTest {
         time.advance(POLL_INTERVAL);
 
         assertThat(signalled).succeedsWithin(PATIENCE).isEqualTo(false);
+    }
+
+    @Test
+    void aStandbyRestsButASignalWakesIt() {
+        Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
+        CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ZERO);
+        supervisor.onStandby(StandbyReason.EPOCH_ENDED);
+
+        time.awaitTimer(Duration.ofSeconds(1));
+        supervisor.onSignal("TERM");
+
+        assertThat(run).succeedsWithin(PATIENCE).isEqualTo(143);
     }
 
     @Test

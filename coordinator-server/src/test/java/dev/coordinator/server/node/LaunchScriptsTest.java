@@ -228,6 +228,19 @@ final class LaunchScriptsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"run", "cron"})
+    void aCommandThatWaitsStartsWithASmallHeapUnlessTheUserSizesIt(String command) throws Exception {
+        assertThat(startOf("coordctl", Map.of(), "--endpoints", "n1:7400", command)
+                        .get(0))
+                .contains("-Xms8m")
+                .doesNotContain("TrimNativeHeapInterval"); // Java 17.0.1 would reject it.
+        assertThat(startOf("coordctl", Map.of("COORDCTL_JAVA_OPTS", "-Xmx6m"), command)
+                        .get(0))
+                .doesNotContain("-Xms");
+        assertThat(startOf("coordctl", Map.of(), "pool", command).get(0)).doesNotContain("-Xms");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"coordinator-server", "coordctl"})
     void archivesAreCreatedWithoutTheVariablesOfJava(String script) throws Exception {
         Map<String, String> environment = Map.of(

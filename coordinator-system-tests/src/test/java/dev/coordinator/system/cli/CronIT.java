@@ -1,0 +1,143 @@
+package dev.coordinator.system.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.coordinator.system.harness.ClusterFixture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the jobs of {@code coordctl cron} get, and what an edit of the file does to them. */
+@Timeout(180)
+final class CronIT {
+
+    @TempDir
+    private static Path folder;
+
+    private static ClusterFixture cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
+        cluster = new ClusterFixture(folder, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void aJobGetsItsShellVariablesAndInputAndTermInterruptsIt() throws Exception {
+        Process cron = cron("shell", "a", """
+                SHELL=/bin/bash
+                PATH=/nowhere
+                HOME=/usr
+                GREETING = " two words "
+                # name: greet
+                * * * * * * read -r a; read -r b; echo "[$GREETING] $a $b 5\\% $PWD $PATH ${BASH_VERSION:+bash}" >&2%one%two
+                # name: long
+                * * * * * * trap 'exit 0' TERM; echo waits; /bin/sleep 600 & wait
+                """);
+        awaitLog("shell", "a", "greet: [ two words ] one two 5% /usr /nowhere bash");
+        awaitLog("shell", "a", "long: waits");
+
+        cron.destroy();
+
+        assertThat(cron.waitFor()).isEqualTo(143);
+        assertThat(cluster.run("pool", "cron/shell/long")).isZero();
+        assertThat(cluster.output()).containsPattern("\nlong .* interrupted ");
+    }
+
+    @Test
+    void aRemovedJobFinishesItsRunAndLeavesNoRecord() throws Exception {
+        Path go = cluster.file("go");
+        String other = "# name: other\n0 0 0 29 2 * true\n";
+        Process cron = cron("removal", "a", other + """
+                # name: slow
+                * * * * * * echo waits; until [ -e '%s' ]; do sleep 0.1; done; echo complete
+                """.formatted(go));
+        awaitLog("removal", "a", "slow: waits");
+        awaitLog("removal", "a", "Job other: The next run is due");
+
+        Files.writeString(file("removal", "a"), other);
+        awaitLog("removal", "a", "Job slow: The job has left the file");
+        Files.createFile(go);
+        awaitLog("removal", "a", "slow: complete");
+        awaitNoJobIn("cron/removal/slow");
+        cron.destroy();
+        cron.waitFor();
+
+        Process restarted = cron("removal", "a", "");
+        awaitNoJobIn("cron/removal/other");
+        restarted.destroy();
+    }
+
+    @Test
+    void hostsWithOtherFilesAndZonesAreReported() throws Exception {
+        Process first = cron("differ", "a", "0 0 0 29 2 * true", "--time-zone=UTC");
+        awaitLog("differ", "a", "The next run is due");
+        Process second = cron("differ", "b", "0 0 0 29 2 * false", "--time-zone=Asia/Tokyo");
+
+        awaitLog("differ", "b", "The crontab differs from that of a");
+        awaitLog("differ", "b", "it is Asia/Tokyo here and UTC there");
+        await("a finding").until(() -> {
+            cluster.run("doctor", "--observe=100ms", "-o", "json");
+            return cluster.output().contains("job-differs");
+        });
+        first.destroy();
+        second.destroy();
+    }
+
+    @Test
+    void aJobOfAnotherUserRunsAsThatUserWithoutTheVariablesOfCoordctl() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the user");
+        Process cron = cron("users", "a", """
+                # name: who
+                * * * * * * nobody echo "$(id -un) $LOGNAME $(id -G | grep -cw 0) [$COORDCTL_ENDPOINTS]"
+                """, "--user-column");
+
+        awaitLog("users", "a", "who: nobody nobody 0 []");
+        cron.destroy();
+    }
+
+    private static void awaitNoJobIn(String pool) {
+        await("the end of " + pool).until(() -> {
+            int status = cluster.run("pool", pool, "-o", "json");
+            return status == 3 || (status == 0 && cluster.output().contains("\"jobs\": []"));
+        });
+    }
+
+    private static void awaitLog(String name, String host, String text) {
+        await(text)
+                .untilAsserted(() ->
+                        assertThat(cluster.file(name + host + ".log")).content().contains(text));
+    }
+
+    private static Path file(String name, String host) throws IOException {
+        return Files.createDirectories(cluster.file(host)).resolve(name);
+    }
+
+    private static Process cron(String name, String host, String text, String... options) throws IOException {
+        Path file = Files.writeString(file(name, host), text);
+        return cluster.start(
+                name + host + ".log",
+                CommandTerminal.with(
+                        List.of(options),
+                        "cron",
+                        "--seconds",
+                        "--id=" + host,
+                        "--state-dir=" + cluster.state(),
+                        file.toString()));
+    }
+}
