@@ -1,5 +1,6 @@
 package dev.coordinator.cli.agent;
 
+import com.google.protobuf.UnknownFieldSet;
 import dev.coordinator.cli.agent.ExitReport.EndedRun;
 import dev.coordinator.cli.agent.ProcessMonitor.ExitSubscription;
 import dev.coordinator.cli.agent.ProcessMonitor.UnwatchableException;
@@ -100,33 +101,24 @@ final class ProcessWatches implements AutoCloseable {
             }
             return Admission.UNDECLARED;
         }
-        ProcessIdentity stated = request.getEndsWithProcess();
+        // Without unknown fields, whose size has no limit.
+        ProcessIdentity stated = request.getEndsWithProcess().toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .build();
         if (run.incarnation() == 0 || !run.hasPlainNames()) {
             return Admission.unwatched("ends_with_process needs an incarnation, and valid names", false);
         }
         Optional<ProcessIdentity> known =
                 watch != null ? Optional.of(watch.identity) : unwatched.getOrDefault(run, Optional.of(stated));
         boolean isOtherPeer = watch != null && sender.pid().isPresent() && !watch.isConnectedBy(sender);
-        if (isOtherPeer || known.filter(identity -> isSame(identity, stated)).isEmpty()) {
+        if (isOtherPeer || known.filter(stated::equals).isEmpty()) {
             markShared(run);
             return Admission.unwatched(SHARED_RUN, false);
         }
         return watch != null ? Admission.WATCHED : startWatch(run, stated, sender);
     }
 
-    private static boolean isSame(ProcessIdentity one, ProcessIdentity other) {
-        return one.getPid() == other.getPid()
-                && one.getStartTicks() == other.getStartTicks()
-                && one.getFirstMountId() == other.getFirstMountId();
-    }
-
-    private Admission startWatch(RunId run, ProcessIdentity stated, RequestSender sender) {
-        // Without unknown fields, whose size has no limit.
-        ProcessIdentity identity = ProcessIdentity.newBuilder()
-                .setPid(stated.getPid())
-                .setStartTicks(stated.getStartTicks())
-                .setFirstMountId(stated.getFirstMountId())
-                .build();
+    private Admission startWatch(RunId run, ProcessIdentity identity, RequestSender sender) {
         try {
             int pid = sender.pid()
                     .orElseThrow(() -> new UnwatchableException("a TCP connection doesn't tell which process has"
