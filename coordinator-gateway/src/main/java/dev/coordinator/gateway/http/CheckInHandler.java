@@ -18,11 +18,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -198,33 +196,6 @@ final class CheckInHandler implements Route.Handler {
             isFinished = true;
             longPolls.remove(longPoll);
             timer.ifPresent(running -> running.cancel(false));
-        }
-    }
-
-    /**
-     * Designated instances whose long poll has returned. Their pool has no primary until their next check-in, so that
-     * one must not wait to share a commit. Forgets the oldest ones. Thread-safe.
-     */
-    private static final class AwaitedInstances {
-
-        private static final int MAX_INSTANCES = 4096;
-
-        private final Set<List<String>> poolsAndInstances = new LinkedHashSet<>();
-
-        synchronized void add(CheckInRequest checkIn) {
-            poolsAndInstances.add(key(checkIn));
-            if (poolsAndInstances.size() > MAX_INSTANCES) {
-                poolsAndInstances.remove(poolsAndInstances.iterator().next());
-            }
-        }
-
-        /** Returns whether the instance was awaited. */
-        synchronized boolean remove(CheckInRequest checkIn) {
-            return poolsAndInstances.remove(key(checkIn));
-        }
-
-        private static List<String> key(CheckInRequest checkIn) {
-            return List.of(checkIn.getPool(), checkIn.getInstanceId());
         }
     }
 
