@@ -210,6 +210,20 @@ class DrainTest {
     }
 
     @Test
+    void aJobThatStartsDuringAnElectionIsSpared() {
+        pools.add("backup", "a1", "b1");
+        pools.before = operation -> {
+            pools.before = later -> {};
+            pools.startJob("backup", "nightly");
+            throw FakeNode.refusal(Code.UNAVAILABLE, "the leader has changed", FakeNode.reason("OUTCOME_UNKNOWN"));
+        };
+
+        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
     void aJobIsSparedEvenIfTheNodeIsTooOldToKnowOfIt() {
         pools.add("backup", "a1", "b1");
         pools.startJob("backup", "nightly");

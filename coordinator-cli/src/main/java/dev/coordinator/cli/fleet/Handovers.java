@@ -63,7 +63,7 @@ final class Handovers {
      */
     Optional<PoolMembers> switchOver(PoolMembers before, String to, String requestedBy, String comment) {
         try {
-            client.write(
+            boolean isConfirmed = client.writeOnce(
                     PoolOperationsServiceGrpc.getSwitchOverMethod(),
                     SwitchOverRequest.newBuilder()
                             .setPool(pool)
@@ -71,6 +71,9 @@ final class Handovers {
                             .setRequestedBy(requestedBy)
                             .setComment(comment)
                             .build());
+            if (!isConfirmed) {
+                return awaitEnd(); // The caller decides again: a job may have started during the outage.
+            }
         } catch (StatusRuntimeException rejection) {
             if (rejection.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
                 throw rejection;

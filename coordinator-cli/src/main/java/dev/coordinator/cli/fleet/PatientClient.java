@@ -70,6 +70,28 @@ final class PatientClient {
         return call(any -> any.write(method, request));
     }
 
+    /**
+     * Sends a request that must not be repeated blindly, because its reason may have ended in the meantime.
+     *
+     * @return false if it has failed in a way that may pass, and may or may not have been applied
+     */
+    <Q, A> boolean writeOnce(MethodDescriptor<Q, A> method, Q request) {
+        try {
+            cluster.write(method, request);
+            return true;
+        } catch (ClusterUnavailableException | OutcomeUnknownException | StatusRuntimeException failure) {
+            sleep(retryPause(failure).orElseThrow(() -> failure));
+            return false;
+        }
+    }
+
+    /** Empty if a repetition would fail too. */
+    private static Optional<Duration> retryPause(RuntimeException failure) {
+        return failure instanceof StatusRuntimeException rejection
+                ? ErrorDetails.of(rejection).retryAfter().map(pause -> Comparators.max(pause, RETRY_PAUSE))
+                : Optional.of(RETRY_PAUSE);
+    }
+
     private <A> A call(Function<ClusterClient, A> request) {
         long endNanos = cluster.time().nanoTime()
                 + cluster.timeout().multipliedBy(TIMEOUTS).toNanos();
@@ -77,13 +99,11 @@ final class PatientClient {
             try {
                 return request.apply(cluster);
             } catch (ClusterUnavailableException | OutcomeUnknownException | StatusRuntimeException failure) {
-                Optional<Duration> pause = failure instanceof StatusRuntimeException rejection
-                        ? ErrorDetails.of(rejection).retryAfter()
-                        : Optional.of(Duration.ZERO);
+                Optional<Duration> pause = retryPause(failure);
                 if (pause.isEmpty() || cluster.time().nanoTime() - endNanos >= 0) {
                     throw failure;
                 }
-                sleep(Comparators.max(pause.get(), RETRY_PAUSE));
+                sleep(pause.get());
             }
         }
     }

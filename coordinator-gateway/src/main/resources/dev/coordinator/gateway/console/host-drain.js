@@ -34,13 +34,13 @@ const JOB_PATIENCE_MS = 600_000;
 const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
 
 /**
- * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that.
+ * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that, except
+ * a switchover.
  *
  * @template T
  * @param {() => Promise<T>} request
- * @param {() => boolean} isStopped
  */
-async function patiently(request, isStopped = () => false) {
+async function patiently(request) {
   const began = performance.now();
   while (true) {
     try {
@@ -50,9 +50,6 @@ async function patiently(request, isStopped = () => false) {
         throw failure;
       }
       await delay(RETRY_MS);
-      if (isStopped()) {
-        throw failure;
-      }
     }
   }
 }
@@ -281,9 +278,18 @@ async function finish(run, first, redraw) {
       await delay(RETRY_MS);
       began = performance.now();
     } else if (kind === 'SWITCH_OVER' && !hasSwitched) {
-      hasSwitched = true;
-      const switchOver = () => post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
-      refusal = await patiently(switchOver, () => run.isStopped).then(() => '', refusalByState);
+      try {
+        await post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
+        hasSwitched = true;
+      } catch (failure) {
+        // The next step decides whether to send it again: a job may have started in the meantime.
+        if (isTemporary(failure) && performance.now() - began < PATIENCE_MS) {
+          await delay(RETRY_MS);
+        } else {
+          hasSwitched = true;
+          refusal = refusalByState(failure);
+        }
+      }
     } else if (kind === 'WAIT' && performance.now() - began < 2 * Number(step.withinMs)) {
       await delay(POLL_MS);
     } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
