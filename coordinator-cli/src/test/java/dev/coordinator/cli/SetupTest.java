@@ -75,6 +75,7 @@ class SetupTest {
         assertThat(Files.getPosixFilePermissions(file(""))).isEqualTo(PosixFilePermissions.fromString("rwx------"));
         assertThat(node("n2").cluster()).isEqualTo("n1=10.0.0.1:7400,n2=10.0.0.2:7400,n3=10.0.0.3:7400");
         assertThat(node("n2").clusterId()).isEqualTo(node("n1").clusterId());
+        assertThat(node("n2").hasOtherNodes()).isFalse();
         assertThat(node("n2").key()).isNotEqualTo(node("n1").key());
         assertThat(node("n2").access()).contains("\"orders/*\"").doesNotContain(token("orders"));
         assertThat(ConnectionFile.read(file("orders.connection")).endpoints()).hasSize(3);
@@ -114,11 +115,20 @@ class SetupTest {
         golden.check(0, setup("--node 10.0.0.4"));
         golden.check(0, setup("--remove n2"));
 
+        assertThat(node("n1").hasOtherNodes()).isTrue();
         assertThat(node("n4").joins()).isTrue();
         assertThat(node("n4").cluster()).isEqualTo("n4=10.0.0.4:7400");
         assertThat(node("n1").cluster()).contains("n2=").doesNotContain("n4=");
         assertThat(file("n2.node")).doesNotExist();
         assertThat(file("orders.connection")).content().contains("10.0.0.4").doesNotContain("10.0.0.2");
+    }
+
+    @Test
+    void nodesKnowANewTokenBeforeItIsUsedAndGrowBeforeTheyShrink() {
+        setup(CLUSTER);
+
+        assertThat(setup("--remove n3,admin --operator admin --node 10.0.0.4").out())
+                .containsSubsequence("install n1.node", "cluster add n4", "cluster remove n3");
     }
 
     @Test
@@ -135,13 +145,14 @@ class SetupTest {
     }
 
     @Test
-    void aLeakedTokenIsReplaced() {
-        setup(CLUSTER);
+    void aLeakedTokenIsReplacedAndItsPoolsStay() throws IOException {
+        setup(CLUSTER + "=shop-*");
         String leaked = token("orders");
 
         assertThat(setup("--remove orders --app orders").out()).contains("install n1.node", "orders.connection");
 
         assertThat(token("orders")).isNotEqualTo(leaked);
+        assertThat(node("n1").access()).contains("shop-*").doesNotContain("orders/*");
     }
 
     @Test
@@ -166,6 +177,7 @@ class SetupTest {
             --app x=a"b                   | names of pools
             --app admin                   | a caller of another kind
             --app n1                      | both a node and a caller
+            --remove n1 --node n1=10.0.0.1 | both remove and add n1
             --remove admin                | No operator would remain
             --remove nobody               | no node or caller 'nobody'
             --renew --days 0              | --days

@@ -150,10 +150,17 @@ record Inventory(
 
     /** The same revision with other members. */
     Inventory with(String id, List<InventoryNode> newNodes, List<InventoryCaller> newCallers) {
-        String first = isEmpty()
-                ? newNodes.stream().map(InventoryNode::withAddress).collect(Collectors.joining(","))
-                : firstNodes;
+        String first = isEmpty() ? withAddresses(newNodes) : firstNodes;
         return new Inventory(format, id, revision, first, newNodes, newCallers);
+    }
+
+    /** Whether no node was added or removed since the cluster was planned. */
+    boolean hasOnlyFirstNodes() {
+        return firstNodes.equals(withAddresses(nodes));
+    }
+
+    private static String withAddresses(List<InventoryNode> nodes) {
+        return nodes.stream().map(InventoryNode::withAddress).collect(Collectors.joining(","));
     }
 
     Inventory nextRevision() {

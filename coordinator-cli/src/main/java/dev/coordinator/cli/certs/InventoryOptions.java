@@ -95,9 +95,11 @@ final class InventoryOptions {
         }
         split(nodes).forEach(text -> addNode(text, before, newNodes));
         List<String> people = before.isEmpty() && operators.isEmpty() ? List.of(FIRST_OPERATOR) : split(operators);
-        people.forEach(name -> addCaller("--operator", name, CallerKind.OPERATOR, Optional.empty(), newCallers));
-        applications.forEach(text -> addApplications(text, newCallers));
-        split(readers).forEach(name -> addCaller("--reader", name, CallerKind.READER, Optional.empty(), newCallers));
+        people.forEach(
+                name -> addCaller("--operator", name, CallerKind.OPERATOR, Optional.empty(), before, newCallers));
+        applications.forEach(text -> addApplications(text, before, newCallers));
+        split(readers)
+                .forEach(name -> addCaller("--reader", name, CallerKind.READER, Optional.empty(), before, newCallers));
         requireComplete(newNodes, newCallers);
         if (clusterId != null && !clusterId.matches("[A-Za-z0-9._-]{1,128}")) {
             throw new UsageException(
@@ -152,6 +154,11 @@ final class InventoryOptions {
                             + ". If that is a mistake and no node is installed yet, delete the folder and begin again."
                             + " Otherwise add the new address as another node, and then remove " + name + ".");
         }
+        if (before.node(name).isPresent()) {
+            throw new UsageException("--node " + text + ": one command can't both remove and add " + name + ". If the"
+                    + " node has lost its data, run this on its machine: coordinator-server install " + name
+                    + ".node --join");
+        }
         try {
             CertificateSubject subject = new CertificateSubject(name, List.of(address.host()), true);
             nodes.put(name, new InventoryNode(name, subject.hosts().get(0), address.port(), !before.isEmpty()));
@@ -188,11 +195,12 @@ final class InventoryOptions {
     }
 
     /** Adds {@code NAME=POOL,...}, or each of {@code NAME,...}. */
-    private static void addApplications(String text, Map<String, InventoryCaller> callers) {
+    private static void addApplications(String text, Inventory before, Map<String, InventoryCaller> callers) {
         int equals = text.indexOf('=');
         if (equals < 0) {
             COMMAS.split(text)
-                    .forEach(name -> addCaller("--app", name, CallerKind.APPLICATION, Optional.empty(), callers));
+                    .forEach(name ->
+                            addCaller("--app", name, CallerKind.APPLICATION, Optional.empty(), before, callers));
             return;
         }
         List<String> pools = COMMAS.splitToList(text.substring(equals + 1));
@@ -200,15 +208,22 @@ final class InventoryOptions {
             throw new UsageException("--app " + text + ": after '=' come names of pools, separated by commas. Each has"
                     + " 1 to 253 characters of [A-Za-z0-9._:/-], or * for any characters.");
         }
-        addCaller("--app", text.substring(0, equals).strip(), CallerKind.APPLICATION, Optional.of(pools), callers);
+        addCaller(
+                "--app",
+                text.substring(0, equals).strip(),
+                CallerKind.APPLICATION,
+                Optional.of(pools),
+                before,
+                callers);
     }
 
-    /** A caller that exists keeps its token, and its pools unless others are given. */
+    /** A caller that exists keeps its token. It keeps its pools unless others are given, also if it was just removed. */
     private static void addCaller(
             String option,
             String given,
             CallerKind kind,
             Optional<List<String>> pools,
+            Inventory before,
             Map<String, InventoryCaller> callers) {
         String name = name(option, given);
         Optional<InventoryCaller> existing = Optional.ofNullable(callers.get(name));
@@ -221,7 +236,10 @@ final class InventoryOptions {
                 new InventoryCaller(
                         name,
                         kind,
-                        pools.or(() -> existing.map(InventoryCaller::pools)).orElse(usual),
+                        pools.or(() -> existing.or(() -> before.caller(name))
+                                        .filter(caller -> caller.kind() == kind)
+                                        .map(InventoryCaller::pools))
+                                .orElse(usual),
                         existing.map(InventoryCaller::token).orElseGet(AccessTokens::create)));
     }
 

@@ -136,6 +136,7 @@ final class SetupFolder {
                     after.revision(),
                     node.joins() ? node.withAddress() : after.firstNodes(),
                     node.joins(),
+                    !after.hasOnlyFirstNodes(),
                     node.httpPort(),
                     ca,
                     TextFiles.read(pki.certificate(node.name())),

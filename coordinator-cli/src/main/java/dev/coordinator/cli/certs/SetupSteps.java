@@ -26,9 +26,10 @@ final class SetupSteps {
     /** @param hasNewCertificates whether nodes that exist have got new certificates */
     static List<String> of(SetupFolder folder, Inventory before, Inventory after, boolean hasNewCertificates) {
         SetupSteps next = new SetupSteps(folder, before, after);
-        next.removeNodes();
+        // First, because the later steps may need a token that the nodes don't know yet.
         next.install(hasNewCertificates);
         next.addNodes();
+        next.removeNodes();
         next.connect();
         return next.lines;
     }
@@ -50,6 +51,10 @@ final class SetupSteps {
                 .toList();
         if (nodes.isEmpty()) {
             return;
+        }
+        if (!before.nodes().containsAll(nodes)) {
+            step("Install the package of Coordinator on each new machine. With the archive, unpack it in /opt instead,"
+                    + " and write /opt/coordinator-VERSION/bin/coordinator-server below.");
         }
         step(
                 before.nodes().containsAll(nodes)

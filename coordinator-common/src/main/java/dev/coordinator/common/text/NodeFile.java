@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param revision grows with each change of the operator's folder, so that an older file doesn't undo a newer one
  * @param cluster the nodes with which this one starts, as {@code ID=HOST:PORT,...}
  * @param joins whether the node enters a running cluster
+ * @param hasOtherNodes whether nodes were added or removed since the cluster was planned. A first node then can't ask
+ *     all nodes whether the cluster exists already
  * @param access the access rules, as YAML
  */
 public record NodeFile(
@@ -22,6 +24,7 @@ public record NodeFile(
         int revision,
         String cluster,
         boolean joins,
+        boolean hasOtherNodes,
         int httpPort,
         String caCertificate,
         String certificate,
@@ -44,8 +47,9 @@ public record NodeFile(
                 revision: %s
                 cluster: "%s"
                 joins: %s
+                has_other_nodes: %s
                 http_port: %s
-                """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, httpPort)
+                """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
                 + block("ca_certificate", caCertificate)
                 + block("certificate", certificate)
                 + block("key", key)
@@ -79,6 +83,7 @@ public record NodeFile(
                 number(values, "revision"),
                 require(values, "cluster"),
                 require(values, "joins").equals("true"),
+                require(values, "has_other_nodes").equals("true"),
                 number(values, "http_port"),
                 require(values, "ca_certificate"),
                 require(values, "certificate"),

@@ -62,6 +62,11 @@ final class InstallCommand implements Callable<Integer> {
     private boolean join;
 
     @CommandLine.Option(
+            names = "--new-cluster",
+            description = "The cluster has never run, although `coordctl setup` has added or removed nodes since.")
+    private boolean isNewCluster;
+
+    @CommandLine.Option(
             names = "--overwrite",
             description = "Replace the access rules even if they were edited on this machine, or are newer than FILE.")
     private boolean overwrite;
@@ -95,6 +100,7 @@ final class InstallCommand implements Callable<Integer> {
             requireSameNode(file);
         } else {
             requireOwnAddress(file);
+            requireNewCluster(file);
         }
         if (service.isPresent()) {
             service.get().prepare();
@@ -193,6 +199,17 @@ final class InstallCommand implements Callable<Integer> {
             throw refusal(source + " is the file of " + address.host() + ", and this machine can't resolve that name");
         }
         throw refusal(source + " is the file of " + address.host() + ", which is not an address of this machine");
+    }
+
+    /**
+     * A first node creates the cluster unless one of the other first nodes says that it exists. Those may all have been
+     * replaced, and the node would then create a second cluster with the same id, CA and tokens.
+     */
+    private void requireNewCluster(NodeFile file) throws CommandException {
+        if (file.hasOtherNodes() && !file.joins() && !join && !isNewCluster) {
+            throw refusal(file.node() + " is one of the first nodes of a cluster whose nodes have changed since. If it"
+                    + " has lost its data, use --join. Only if no node has ever been started, use --new-cluster");
+        }
     }
 
     private static boolean isInUse(HostPort address) throws IOException {

@@ -49,6 +49,7 @@ final class InstallCommandTest {
                 revision,
                 node + "=" + host + ":" + port,
                 false,
+                false,
                 port + 2,
                 Files.readString(issuer.writeTo(scratch, "ca.crt")),
                 Files.readString(scratch.resolve(node + ".crt")),
@@ -182,6 +183,16 @@ final class InstallCommandTest {
         assertRefused(text.replace("node: \"n1\"", "node: \"../n1\""), 2, "must be a name");
         assertRefused(text.replace("node_file_format: 1", "node_file_format: 2"), 2, "newer release");
         assertRefused("endpoints = n1:7400\ntoken = secret\n", 2, "is not a node file");
+    }
+
+    @Test
+    void aFirstNodeDoesNotCreateAClusterAgainWhoseOtherNodesItDoesNotKnow() throws IOException {
+        String text = revision(2).text().replace("has_other_nodes: false", "has_other_nodes: true");
+
+        assertRefused(text, 3, "use --join");
+
+        assertThat(install(text, "--new-cluster").status()).isZero();
+        assertThat(install(text).status()).isZero();
     }
 
     @Test
