@@ -120,7 +120,7 @@
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
-    <long.jobs>${test.jit} -Djobs.faults=200</long.jobs>
+    <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
     <long.membership>${test.jit}</long.membership>
     <long.model>${test.jit}</long.model>
     <long.mutants>${test.jit}</long.mutants>
