@@ -17,7 +17,8 @@ public final class JobLedger {
 
     public static final long PERIOD_SECONDS = 2;
 
-    private static final Pattern MISSED = Pattern.compile("missed (?:the run for|(\\d+) runs from) (\\S+Z)");
+    private static final Pattern MISSED =
+            Pattern.compile("missed (?:the run for|(\\d+) runs from) (\\S+Z)(?: to (\\S+Z))?");
     private static final Pattern GIVEN_UP = Pattern.compile("the run for (\\S+Z) was interrupted, and is not repeated");
 
     private final boolean repeatsInterrupted;
@@ -26,7 +27,9 @@ public final class JobLedger {
     private final Set<Long> done = new HashSet<>();
     private final Set<Long> recorded = new HashSet<>();
     private final Map<Long, Integer> missedFrom = new HashMap<>();
+    private final Set<Long> namedAsMissed = new HashSet<>();
     private final Set<Long> givenUp = new HashSet<>();
+    private final Set<Long> paused = new HashSet<>();
 
     /** Creates a ledger for the period of {@link #PERIOD_SECONDS}. */
     public JobLedger(boolean repeatsInterrupted) {
@@ -56,12 +59,23 @@ public final class JobLedger {
         recorded.add(due.getEpochSecond());
     }
 
+    /** An operator had paused the job in this time, so its due times need no run and no report. */
+    public void paused(Instant from, Instant to) {
+        LongStream.rangeClosed(from.getEpochSecond(), to.getEpochSecond()).forEach(paused::add);
+    }
+
     /** An instance has logged this line. */
     public void logged(String line) {
         Matcher missed = MISSED.matcher(line);
         if (missed.find()) {
             int count = missed.group(1) == null ? 1 : Integer.parseInt(missed.group(1));
-            missedFrom.merge(Instant.parse(missed.group(2)).getEpochSecond(), count, Math::max);
+            long first = Instant.parse(missed.group(2)).getEpochSecond();
+            missedFrom.merge(first, count, Math::max);
+            // The range may have more due times than the count, if a requested run has used one of them.
+            long last = missed.group(3) == null
+                    ? first
+                    : Instant.parse(missed.group(3)).getEpochSecond();
+            LongStream.rangeClosed(first, last).forEach(namedAsMissed::add);
         }
         Matcher interrupted = GIVEN_UP.matcher(line);
         if (interrupted.find()) {
@@ -79,15 +93,14 @@ public final class JobLedger {
      */
     public String requireDoneOrReported(long missed, long interrupted) {
         Set<Long> named = new HashSet<>(givenUp);
-        missedFrom.forEach((first, count) ->
-                LongStream.range(0, count).forEach(index -> named.add(first + index * periodSeconds)));
+        named.addAll(namedAsMissed);
         long first = starts.keySet().stream().min(Long::compare).orElseThrow();
         long last = done.stream().max(Long::compare).orElseThrow();
         List<Long> all = LongStream.iterate(first, due -> due <= last, due -> due + periodSeconds)
                 .boxed()
                 .toList();
         List<Instant> unnamed = all.stream()
-                .filter(due -> !done.contains(due) && !named.contains(due))
+                .filter(due -> !done.contains(due) && !named.contains(due) && !paused.contains(due))
                 .map(Instant::ofEpochSecond)
                 .toList();
         long loggedMissed =

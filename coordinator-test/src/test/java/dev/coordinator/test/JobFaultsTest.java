@@ -31,10 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job that is due every two seconds on three instances with skewed clocks: the real client and rules, simulated time. */
+/** A job that is due every two seconds on three instances with skewed clocks: the real client and rules, simulated time. From seed 3 on, an operator also pauses it, resumes it and requests runs. */
 final class JobFaultsTest {
 
     private static final String POOL = "jobs";
+    private static final String RUN = "job-run/tick";
+    private static final String PAUSE = "job-pause/tick";
     private static final Logger CLIENT_LOG = Logger.getLogger("dev.coordinator.client");
     private static final JobSchedule EVERY_TWO_SECONDS =
             new JobSchedule.LocalTimes(local -> local.plusSeconds(2 - local.getSecond() % 2), ZoneOffset.UTC);
@@ -45,6 +47,8 @@ final class JobFaultsTest {
     private Random random = new Random(0);
     private JobLedger ledger = new JobLedger(false);
     private JobDefinition job = job(false);
+    private Optional<Instant> pausedAt = Optional.empty();
+    private int requestedStarts;
     private final ManualTime time = new ManualTime().setWallClock(Instant.parse("2026-01-01T00:00:00Z"));
 
     @BeforeEach
@@ -59,7 +63,7 @@ final class JobFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void through200FaultsNoFinishedRunStartsAgainAndEachDueTimeIsDoneOrReported(int seed) {
         cluster = new TestCluster(seed);
         random = new Random(seed);
@@ -76,11 +80,17 @@ final class JobFaultsTest {
             if (random.nextBoolean()) {
                 passUntilAWriteIsUnderWay();
             }
+            if (seed > 2) {
+                operate();
+            }
             injectFault();
         }
+        resume();
         pass(30_000);
 
         String record = primary().checkpoint();
+        assertThat(cluster.checkpoints(POOL)).as("all requests were followed").containsOnlyKeys("job/tick");
+        assertThat(requestedStarts > 10).isEqualTo(seed > 2);
         ledger.requireDoneOrReported(count(record, "missed"), count(record, "interrupted"));
         assertThat(ledger.doneCount()).isGreaterThan(200);
         assertThat(log).anyMatch(line -> line.contains("missed")).anyMatch(line -> line.contains("was interrupted"));
@@ -106,6 +116,31 @@ final class JobFaultsTest {
 
     private static JobDefinition job(boolean repeats) {
         return new JobDefinition("tick", EVERY_TWO_SECONDS, Duration.ofMinutes(1), repeats);
+    }
+
+    /** Makes a request as a node does, whose clock is right. */
+    private void operate() {
+        long now = time.instant().getEpochSecond();
+        switch (random.nextInt(4)) {
+            case 0 -> cluster.setCheckpoints(POOL, Map.of(RUN, "{\"at\":" + now + "}"));
+            case 1 -> {
+                if (pausedAt.isEmpty()) {
+                    pausedAt = Optional.of(time.instant());
+                    cluster.setCheckpoints(POOL, Map.of(PAUSE, "{\"at\":" + now + "}"));
+                }
+            }
+            default -> resume();
+        }
+    }
+
+    private void resume() {
+        pausedAt.ifPresent(from -> {
+            String times = "{\"from\":%d,\"at\":%d}"
+                    .formatted(from.getEpochSecond(), time.instant().getEpochSecond());
+            cluster.setCheckpoints(POOL, Map.of(PAUSE, "", "job-resume/tick", times));
+            ledger.paused(from, time.instant());
+        });
+        pausedAt = Optional.empty();
     }
 
     private void injectFault() {
@@ -190,12 +225,17 @@ final class JobFaultsTest {
         final Duration skew;
         final Membership membership;
         final JobRunner runner;
+        /** Lines of the latest write. They don't count if that write is taken back. */
+        final List<String> reports = new ArrayList<>();
+
         boolean frozen;
         Optional<Epoch> epoch = Optional.empty();
         Optional<Future<?>> write = Optional.empty();
         Optional<Instant> running = Optional.empty();
         Optional<Instant> ending = Optional.empty();
         Instant workEnds = Instant.MIN;
+        /** The checkpoints in the cluster when the latest start was sent. */
+        Map<String, String> beforeStart = Map.of();
 
         JobInstance(String name, Duration skew) {
             this.name = name;
@@ -204,7 +244,7 @@ final class JobFaultsTest {
                     job,
                     line -> {
                         log.add(line);
-                        ledger.logged(line);
+                        reports.add(line);
                         ending = Optional.empty(); // Not confirmed.
                     },
                     new ForwardingTime(time) {
@@ -227,12 +267,14 @@ final class JobFaultsTest {
             Epoch old = epoch.orElseThrow();
             epoch = Optional.empty();
             if (awaitWrite().isPresent()) {
+                reports.clear();
                 write = Optional.of(runner.cancel(membership, old));
             } else if (running.isPresent() && random.nextBoolean()) {
                 finish(old);
             }
             running = Optional.empty();
             awaitWrite();
+            countReports();
         }
 
         void step() {
@@ -243,18 +285,34 @@ final class JobFaultsTest {
             }
             if (write.isPresent()) {
                 Optional<Instant> due = settle();
+                countReports();
                 if (due.isPresent() && membership.isPrimary()) {
                     ledger.started(due.get());
+                    requirePauseIsFollowed();
                     running = due;
                     workEnds = time.instant().plusMillis(random.nextInt(random.nextInt(10) == 0 ? 5_000 : 1_000));
                 }
             } else if (running.isEmpty()) {
+                beforeStart = cluster.checkpoints(POOL);
                 write = Optional.of(runner.advance(membership, epoch.get()));
                 if (write.get().isDone()) {
                     assertThat(settle()).isEmpty();
                 }
             } else if (time.instant().isAfter(workEnds)) {
                 finish(epoch.get());
+            }
+        }
+
+        private void countReports() {
+            reports.forEach(ledger::logged);
+            reports.clear();
+        }
+
+        private void requirePauseIsFollowed() {
+            if (beforeStart.containsKey(RUN)) {
+                requestedStarts++;
+            } else if (pausedAt.isPresent()) {
+                assertThat(beforeStart).as("a start in a pause").doesNotContainKey(PAUSE);
             }
         }
 

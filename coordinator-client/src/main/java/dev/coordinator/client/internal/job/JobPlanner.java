@@ -56,11 +56,6 @@ final class JobPlanner {
     record JobStep(JobRecord record, List<String> reports, Set<String> followed, boolean isRequested) {}
 
     /** Returns what to commit; empty if the job only has to wait. */
-    static Optional<JobStep> plan(JobDefinition job, Optional<String> stored, boolean mayBeOld, long epoch, long now) {
-        return plan(job, stored, PendingRequests.NONE, mayBeOld, epoch, now);
-    }
-
-    /** The same, with the requests of an operator. */
     static Optional<JobStep> plan(
             JobDefinition job,
             Optional<String> stored,
@@ -77,8 +72,11 @@ final class JobPlanner {
         boolean restored =
                 old.epoch() != epoch && (mayBeOld || (old.epoch() > 0 && epoch - old.epoch() > RESTORE_STEP));
         JobRecord scheduled = planner.advance(old, restored);
-        // A resume is a step of its own, so that taking back a start never has to undo it.
-        boolean runsNow = requests.runNow() && (restored || planner.followed.isEmpty());
+        // A resume is followed first, in steps of its own, so that taking back a start never has to undo it.
+        boolean runsNow = requests.runNow()
+                && (restored
+                        || requests.endedPause().isEmpty()
+                        || scheduled.run().result() == RunResult.RUNNING);
         JobRecord record = runsNow ? planner.runNow(scheduled, restored) : scheduled;
         return record.equals(old) && !restored && planner.followed.isEmpty()
                 ? Optional.empty()
@@ -157,10 +155,19 @@ final class JobPlanner {
             followed.add(PendingRequests.RESUME);
         }
         if (requests.paused()) {
-            // The pause may have ended after the backup, so nothing from before the restore may be made up.
-            return restored && record.next() <= now ? record.withUsed(record.next(), now, schedule) : record;
+            return whilePaused(record, restored);
         }
         return record.next() <= now ? catchUp(record, now, restored) : realign(record);
+    }
+
+    private JobRecord whilePaused(JobRecord record, boolean restored) {
+        if (restored) {
+            // The pause may have ended after the backup, so nothing from before the restore may be made up.
+            return record.next() <= now ? record.withUsed(record.next(), now, schedule) : record;
+        }
+        // Requested runs close gaps in the used times, so no due time from before the pause may stay open behind them.
+        long lastBefore = Math.min(requests.pausedAt().orElseThrow() - 1, now);
+        return requests.runNow() && record.next() <= lastBefore ? catchUp(record, lastBefore, false) : record;
     }
 
     /** Skips the due times within a pause. One that was due before it is still made up or counted, in an earlier step. */
@@ -168,7 +175,7 @@ final class JobPlanner {
         long end = Math.min(pause.to(), now);
         long lastBefore = Math.min(pause.from() - 1, end);
         if (record.next() <= lastBefore) {
-            return requests.paused() ? record : catchUp(record, lastBefore, false);
+            return requests.paused() && !requests.runNow() ? record : catchUp(record, lastBefore, false);
         }
         followed.add(PendingRequests.RESUME);
         long next =

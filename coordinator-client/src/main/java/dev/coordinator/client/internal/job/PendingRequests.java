@@ -1,9 +1,9 @@
 package dev.coordinator.client.internal.job;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.client.Checkpoints;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What an operator has requested for a job. Nodes store each request as a checkpoint of its own, so that it never
@@ -11,30 +11,32 @@ import java.util.Optional;
  *
  * @param endedPause a pause that has ended, and that the record doesn't reflect yet
  */
-record PendingRequests(boolean paused, boolean runNow, Optional<EndedPause> endedPause) {
+record PendingRequests(OptionalLong pausedAt, boolean runNow, Optional<EndedPause> endedPause) {
 
     static final String RUN = "job-run/";
     static final String PAUSE = "job-pause/";
     static final String RESUME = "job-resume/";
-
-    static final PendingRequests NONE = new PendingRequests(false, false, Optional.empty());
 
     /** Times by the clocks of the nodes. Both ends belong to the pause. */
     record EndedPause(long from, long to) {}
 
     static PendingRequests of(Checkpoints checkpoints, String job) {
         return new PendingRequests(
-                checkpoints.get(PAUSE + job).isPresent(),
+                checkpoints.get(PAUSE + job).stream()
+                        .mapToLong(text -> time(text, "at"))
+                        .findAny(),
                 checkpoints.get(RUN + job).isPresent(),
-                checkpoints.get(RESUME + job).map(PendingRequests::endedPause));
+                checkpoints.get(RESUME + job).map(text -> new EndedPause(time(text, "from"), time(text, "at"))));
     }
 
-    /** Damaged times skip nothing. */
-    private static EndedPause endedPause(String text) {
-        return JobRecord.ifValid(() -> {
-                    JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-                    return new EndedPause(JobRecord.time(json, "from"), JobRecord.time(json, "at"));
-                })
-                .orElse(new EndedPause(0, 0));
+    boolean paused() {
+        return pausedAt.isPresent();
+    }
+
+    /** Returns 0 for a damaged time. The request still counts. */
+    private static long time(String request, String field) {
+        return JobRecord.ifValid(
+                        () -> JobRecord.time(JsonParser.parseString(request).getAsJsonObject(), field))
+                .orElse(0L);
     }
 }

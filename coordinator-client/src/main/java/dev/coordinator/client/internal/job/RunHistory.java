@@ -36,6 +36,9 @@ record RunHistory(List<PastRun> runs, Tally failed) {
     /** The same for the counts of failed runs, which are small and more important. */
     private static final int POOL_BYTES_FOR_COUNTS = 3840;
 
+    /** Room that is kept for each other job, because the record of a new job grows with its first run. */
+    private static final long USUAL_RECORD_BYTES = 130;
+
     private static final long KEEP_FAILED_SECONDS = Duration.ofDays(1).toSeconds();
 
     /** @param requested whether an operator has requested it */
@@ -125,7 +128,7 @@ record RunHistory(List<PastRun> runs, Tally failed) {
             if (!each.getKey().equals(checkpoint)) {
                 long size = bytes(each.getKey()) + bytes(each.getValue());
                 boolean isRecord = each.getKey().startsWith(JobDefinition.RECORD);
-                others += size;
+                others += isRecord ? Math.max(size, each.getKey().length() + USUAL_RECORD_BYTES) : size;
                 ofApplication += isRecord ? 0 : size;
                 jobs += isRecord ? 1 : 0;
             }

@@ -2,13 +2,16 @@ package dev.coordinator.client.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
 import dev.coordinator.client.internal.job.JobRecord.RunResult;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -30,6 +33,7 @@ final class JobPlannerTest {
     private boolean mayBeOld;
     private long epoch = 1;
     private final List<String> reports = new ArrayList<>();
+    private final Map<String, String> requests = new HashMap<>();
 
     @Test
     void firstRunIsTheNextDueTime() {
@@ -294,6 +298,114 @@ final class JobPlannerTest {
         }
     }
 
+    @Test
+    void pausedJobRunsNothingMissesNothingAndContinuesAfterItsResume() {
+        runAt(START + 10);
+        pause();
+        assertThat(runAt(START + YEAR)).isEmpty();
+
+        resume(START + 20, START + YEAR + 20);
+        assertThat(runAt(START + YEAR + 21)).isEmpty();
+        assertThat(runAt(START + YEAR + HOUR)).containsExactly(START + YEAR + HOUR);
+        assertThat(reports).isEmpty();
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void primaryThatNeverSawThePauseMakesUpOnlyWhatWasDueOutsideOfIt() {
+        runAt(START + 10);
+        resume(START + 2 * HOUR + 1, START + 5 * HOUR);
+
+        assertThat(runAt(START + 7 * HOUR)).containsExactly(START + 2 * HOUR, START + 7 * HOUR);
+        assertThat(record().missed().count()).as("the first and the sixth hour").isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "{\"from\":-1}", "{\"from\":1728000020,\"at\":99999999999}"})
+    void resumeWithWrongTimesSkipsNoFutureRun(String request) {
+        runAt(START + 10);
+        requests.put("job-resume/report", request);
+
+        assertThat(runAt(START + 30)).isEmpty();
+        assertThat(runAt(START + HOUR)).containsExactly(START + HOUR);
+    }
+
+    @Test
+    void fixedDelayThatHasPassedInAPauseRunsAtTheResume() {
+        job = job(hourAfterEachRun(0), DAY, false);
+        runAt(START);
+        resume(START + 1, START + 9 * DAY);
+
+        assertThat(runAt(START + 9 * DAY + 1)).containsExactly(START + 9 * DAY);
+        assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void requestedRunHasADueTimeOfItsOwnAndKeepsTheScheduleAndTheCounts() {
+        runAt(START + 10);
+        runAt(START + 3 * HOUR);
+        requestRun();
+        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR + 1);
+        pause();
+        requestRun();
+        assertThat(runAt(START + 3 * HOUR + 60)).containsExactly(START + 3 * HOUR + 60);
+
+        assertThat(record().next()).isEqualTo(START + 4 * HOUR);
+        assertThat(record().missed().count()).isEqualTo(2);
+        assertThat(record().used().contains(START + 3 * HOUR)).isTrue();
+    }
+
+    @Test
+    void requestInAPauseFirstMakesUpWhatWasDueBeforeIt() {
+        runAt(START + 10);
+        requests.put("job-pause/report", "{\"at\":" + (START + 2 * HOUR + 1) + "}");
+        requestRun();
+        assertThat(runAt(START + 5 * HOUR)).containsExactly(START + 2 * HOUR);
+        requestRun();
+        assertThat(runAt(START + 6 * HOUR + 7)).containsExactly(START + 6 * HOUR + 7);
+
+        assertThat(record().missed().count()).isEqualTo(1);
+    }
+
+    @Test
+    void scheduledRunFulfilsARequest() {
+        runAt(START + 10);
+        requestRun();
+
+        assertThat(runAt(START + HOUR + 1)).containsExactly(START + HOUR);
+    }
+
+    @Test
+    void pausedJobReportsAnInterruptedRunAndDoesNotRepeatIt() {
+        job = job(every(HOUR), DAY, true);
+        runAt(START + 10);
+        startAt(START + HOUR);
+        pause();
+        epoch++;
+
+        assertThat(runAt(START + HOUR + 5)).isEmpty();
+        assertThat(record().interrupted().count()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void requestsInARestoredBackupStartNothingThatMayHaveRunSince(boolean wasPaused) {
+        runAt(START + 10);
+        requestRun();
+        if (wasPaused) {
+            pause();
+        } else {
+            resume(START + HOUR + 1, START + 2 * HOUR);
+        }
+        mayBeOld = true;
+        epoch++;
+
+        assertThat(runAt(START + 4 * HOUR)).isEmpty();
+        resume(START + HOUR + 1, START + 4 * HOUR);
+        assertThat(runAt(START + 4 * HOUR + 1)).isEmpty();
+        assertThat(runAt(START + 5 * HOUR)).containsExactly(START + 5 * HOUR);
+    }
+
     private static JobSchedule every(long seconds) {
         return new JobSchedule.LocalTimes(
                 local -> local.plusSeconds(seconds - local.toEpochSecond(ZoneOffset.UTC) % seconds), ZoneOffset.UTC);
@@ -316,13 +428,32 @@ final class JobPlannerTest {
                 finishAt(now, true);
             });
         }
-        assertThat(JobPlanner.plan(job, stored, mayBeOld, epoch, now)).isEmpty();
+        assertThat(plan(now)).isEmpty();
         return runs;
     }
 
+    private Optional<JobStep> plan(long now) {
+        PendingRequests pending = PendingRequests.of(new Checkpoints(requests, mayBeOld), "report");
+        return JobPlanner.plan(job, stored, pending, mayBeOld, epoch, now);
+    }
+
+    private void pause() {
+        requests.put("job-pause/report", "{}");
+    }
+
+    private void resume(long pausedAt, long resumedAt) {
+        requests.remove("job-pause/report");
+        requests.put("job-resume/report", "{\"from\":" + pausedAt + ",\"at\":" + resumedAt + "}");
+    }
+
+    private void requestRun() {
+        requests.put("job-run/report", "{}");
+    }
+
     private Optional<Long> startAt(long now) {
-        Optional<JobStep> step = JobPlanner.plan(job, stored, mayBeOld, epoch, now);
+        Optional<JobStep> step = plan(now);
         step.ifPresent(next -> {
+            next.followed().forEach(prefix -> requests.remove(prefix + "report"));
             stored = Optional.of(next.record().toJson());
             assertThat(record()).isEqualTo(next.record());
             reports.addAll(next.reports());
