@@ -5,16 +5,24 @@ import static dev.coordinator.system.cli.CommandTerminal.with;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobAnnouncement;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.JobSchedule;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.TerminalResult;
 import dev.coordinator.system.harness.ClusterCli.Typed;
 import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.time.Time;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -141,6 +149,33 @@ class PoolCommandsIT {
         terminal.expect(0, "app-b .*10m", "cordon", "batch", "app-b", "--for", "10m");
         terminal.expect(0, "app-b", "uncordon", "batch", "app-b");
         terminal.expect(0, "app-b", "evict", "batch", "app-b", "--yes");
+    }
+
+    @Test
+    @RunsCommands({"jobs", "jobs show", "jobs run", "jobs pause", "jobs resume"})
+    void aJobIsOperated() {
+        Membership host = join("nightly", "host-1");
+        JobSchedule yearly = new JobSchedule.FixedDelay(Duration.ofDays(365), Duration.ofDays(365));
+        JobDefinition job = new JobDefinition("backup", yearly, Duration.ofDays(1), false);
+        host.update(JobAnnouncement.addTo(host.member(), List.of(job)));
+        JobRunner runner = new JobRunner(job, warning -> {}, Time.system());
+        Epoch epoch = await("a primary")
+                .until(host::lease, Optional::isPresent)
+                .orElseThrow()
+                .epoch();
+        runner.advance(host, epoch).join();
+        runner.settle();
+
+        terminal.expect(0, "Paused job backup", "jobs", "pause", "nightly", "--reason", "repair");
+        terminal.expect(0, "Requested a run", "jobs", "run", "nightly", "backup");
+        await("the requested run").until(() -> {
+            runner.advance(host, epoch).join();
+            return runner.settle().isPresent();
+        });
+        runner.finish(host, epoch, 7).join();
+        terminal.expect(0, "repair.*host-1 .*failed +7", "jobs", "show", "nightly");
+        terminal.expect(0, "nightly +backup .*failed", "jobs", "--with-findings");
+        terminal.expect(0, "not paused", "jobs", "resume", "nightly");
     }
 
     @Test
