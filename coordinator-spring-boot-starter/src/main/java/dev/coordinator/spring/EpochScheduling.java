@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -58,9 +59,11 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         @SuppressWarnings("ThreadLocalUsage")
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
-        private final Map<String, ScheduledTask> recordedJobs = new ConcurrentHashMap<>();
+        private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
+
+        private record JobTask(RecordedJob job, ScheduledTask task) {}
 
         Processor() {
             this(new JobRegistrar());
@@ -108,23 +111,36 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     zone == null || zone.isEmpty()
                             ? ZoneId.systemDefault()
                             : StringUtils.parseTimeZoneString(zone).toZoneId(),
-                    schedule -> schedule(
+                    (schedule, text) -> schedule(
                             job.name(),
-                            new RecordedJob(scheduledJob(bean, method, scheduled.scheduler()), job.on(schedule), time)),
+                            new RecordedJob(
+                                    scheduledJob(bean, method, scheduled.scheduler()),
+                                    job.on(schedule, text),
+                                    this::liveJobs,
+                                    time)),
                     time);
             registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
         }
 
         private @Nullable ScheduledTask schedule(String name, RecordedJob job) {
-            ScheduledTask other = recordedJobs.get(name);
-            if (other != null && getScheduledTasks().contains(other)) {
-                throw new IllegalArgumentException("the job '" + name + "' exists already: " + other);
+            JobTask other = recordedJobs.get(name);
+            if (other != null && getScheduledTasks().contains(other.task())) {
+                throw new IllegalArgumentException("the job '" + name + "' exists already: " + other.task());
             }
             ScheduledTask task = registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond()));
             if (task != null) {
-                recordedJobs.put(name, task);
+                recordedJobs.put(name, new JobTask(job, task));
             }
             return task;
+        }
+
+        /** Returns the jobs whose beans have not been destroyed. */
+        private List<RecordedJob> liveJobs() {
+            Set<ScheduledTask> live = getScheduledTasks();
+            return recordedJobs.values().stream()
+                    .filter(each -> live.contains(each.task()))
+                    .map(JobTask::job)
+                    .toList();
         }
 
         private Optional<JobAttributes> recordedJob(Method method) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
@@ -23,8 +23,8 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
-    /** @param target receives the schedule */
-    record Diversion(ZoneId zone, Function<JobSchedule, @Nullable ScheduledTask> target, Time time) {}
+    /** @param target receives the schedule, and its cron expression if it has one */
+    record Diversion(ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
 
     /** Diverts what the action schedules on this thread. */
     void divert(Diversion to, Runnable action) {
@@ -47,7 +47,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             throw new IllegalArgumentException("the job is never due: " + cron);
         }
         JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());
-        return to.target().apply(schedule);
+        return to.target().apply(schedule, task.getExpression());
     }
 
     @Override
@@ -67,6 +67,6 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             throw new IllegalArgumentException(
                     "the initialDelay of a job must be at most 366 days, was " + initialDelay.toDays() + " days");
         }
-        return to.target().apply(new JobSchedule.FixedDelay(delay, initialDelay));
+        return to.target().apply(new JobSchedule.FixedDelay(delay, initialDelay), "");
     }
 }

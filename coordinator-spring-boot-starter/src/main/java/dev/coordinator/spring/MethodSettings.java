@@ -29,8 +29,8 @@ record MethodSettings(
     /** Attributes of a recorded job, apart from its schedule. */
     record JobAttributes(String name, Duration catchUp, boolean repeatsInterrupted) {
 
-        JobDefinition on(JobSchedule schedule) {
-            return new JobDefinition(name, schedule, catchUp, repeatsInterrupted);
+        JobDefinition on(JobSchedule schedule, String scheduleText) {
+            return new JobDefinition(name, schedule, catchUp, repeatsInterrupted, scheduleText);
         }
     }
 

@@ -109,6 +109,25 @@ final class RecordedJobTest {
                 });
     }
 
+    @Test
+    void jobIsAnnouncedAlsoAfterTheLabelsWereReplacedAndFollowsARequest() {
+        scheduling.withUserConfiguration(Report.class).run(context -> {
+            Membership membership = context.getBean(Membership.class);
+            Report report = context.getBean(Report.class);
+            advanceUntil(time, () -> !record(context).isEmpty());
+            membership.update(membership.member().labels(Map.of("zone", "a")));
+            advanceUntil(time, () -> membership.member().labels().size() == 2);
+            assertThat(membership.member().labels())
+                    .containsEntry("coordinator/jobs", "report|0 0 3 29 2 *|Asia/Tokyo");
+
+            report.end();
+            var unused = membership.writeCheckpointsAsync(new Epoch(1), Map.of("job-run/report", "{}"));
+            advanceUntil(time, () -> record(context).contains(",1,\"ok\","));
+            assertThat(report.starts()).hasSize(1);
+            ManualApplications.close(context, time);
+        });
+    }
+
     static Stream<Arguments> wrongJobs() {
         return Stream.of(
                 Arguments.of(Report.class, "name=a b", "the name of a job must be"),
