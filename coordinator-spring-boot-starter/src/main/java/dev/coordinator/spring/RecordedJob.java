@@ -54,10 +54,11 @@ final class RecordedJob extends ScheduledMethodRunnable {
         if (turn.tryLock()) {
             try {
                 ApplicationMembership pool = method.pool();
-                pool.joined().ifPresent(membership -> announce(pool, membership));
-                pool.joined()
-                        .ifPresent(membership -> pool.runs()
-                                .runOnPrimary(getMethod(), epoch -> runIfDue(pool.runs(), membership, epoch)));
+                // An update beside the first check-in could cost the lease that this one is granted.
+                pool.joined().filter(Membership::isRegistered).ifPresent(membership -> {
+                    announce(pool, membership);
+                    pool.runs().runOnPrimary(getMethod(), epoch -> runIfDue(pool.runs(), membership, epoch));
+                });
             } finally {
                 turn.unlock();
             }
