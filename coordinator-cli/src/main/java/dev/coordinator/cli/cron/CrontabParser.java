@@ -32,8 +32,8 @@ final class CrontabParser {
     private static final Pattern BLANKS = Pattern.compile("\\h+");
 
     /** A word that is a field of a schedule rather than the start of a command. */
-    private static final Pattern FIELD =
-            Pattern.compile("(?i)([*?]|[0-9]+|sun|mon|tue|wed|thu|fri|sat)([-,/][-,/*\\w]+)?");
+    private static final Pattern FIELD = Pattern.compile(
+            "(?i)[*?0-9][-,/*0-9]*|(sun|mon|tue|wed|thu|fri|sat)([-,](sun|mon|tue|wed|thu|fri|sat)){1,7}");
 
     /**
      * Form of the file.
@@ -58,6 +58,8 @@ final class CrontabParser {
 
     /** @throws IllegalArgumentException if the text is invalid. The message names the wrong lines */
     static Crontab parse(String text, Dialect dialect) {
+        // A failed copy leaves an empty file, which must not delete the records of all jobs.
+        require(!text.isBlank(), "the file is empty. If it should have no jobs, write a comment into it");
         CrontabParser parser = new CrontabParser(dialect);
         List<String> errors = new ArrayList<>();
         for (String line : text.lines().toList()) {

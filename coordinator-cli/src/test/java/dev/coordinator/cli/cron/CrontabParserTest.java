@@ -61,6 +61,8 @@ final class CrontabParserTest {
             cd /srv/shop && php artisan schedule:run      ; artisan
             flock -n /tmp/sync.lock nice -n 5 rsync a b   ; rsync
             test -x /bin/x || TOKEN=secret /bin/report    ; report
+            mon-check                                     ; mon-check
+            10-backup                                     ; job
             :                                             ; job
             """)
     void aDerivedNameShowsTheProgram(String command, String hint) {
@@ -152,6 +154,12 @@ final class CrontabParserTest {
                 .isThrownBy(() -> parse("@daily fine\n" + line))
                 .withMessageStartingWith("line 2: ")
                 .withMessageContaining(cause);
+    }
+
+    @Test
+    void anEmptyFileIsAnErrorButOneWithOnlyCommentsIsNot() {
+        assertThatIllegalArgumentException().isThrownBy(() -> parse("")).withMessageContaining("the file is empty");
+        assertThat(parse("# No jobs.").jobs()).isEmpty();
     }
 
     @Test

@@ -78,7 +78,7 @@ final class CronIT {
         cron.destroy();
         cron.waitFor();
 
-        Process restarted = cron("removal", "a", "");
+        Process restarted = cron("removal", "a", "# No jobs.");
         awaitNoJobIn("cron/removal/other");
         restarted.destroy();
     }

@@ -165,8 +165,8 @@ final class RunCheckpointsIT {
     private void assertJob(String result) {
         assertThat(cluster.run("pool", pool)).isZero();
         assertThat(cluster.output())
-                .containsPattern("JOB +LAST RUN +RESULT +NEXT RUN")
-                .containsPattern("\nbackup +\\S+ +" + result + " +\\d{4}-02-2[89]");
+                .containsPattern("JOB +SCHEDULE +ZONE +LAST RUN +RESULT +NEXT RUN")
+                .containsPattern("\nbackup +0 0 29 2 \\* +Asia/Tokyo +\\S+ +" + result + " +\\d{4}-02-2[89]");
     }
 
     /** Runs a script whose output is collected. */
