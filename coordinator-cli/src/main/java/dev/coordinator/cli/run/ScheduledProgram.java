@@ -28,7 +28,7 @@ final class ScheduledProgram {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     /** What the supervisor does for the schedule during one epoch as primary. */
-    interface Term {
+    interface Supervision {
 
         /** Whether this instance may still start runs. */
         boolean continues();
@@ -97,7 +97,7 @@ final class ScheduledProgram {
     }
 
     /** Runs the program at its due times. Returns the exit status if a signal has ended coordctl during a run. */
-    OptionalInt serve(Membership membership, Epoch epoch, Term term) {
+    OptionalInt serve(Membership membership, Epoch epoch, Supervision term) {
         boolean announced = false;
         while (term.continues()) {
             Optional<Version> version = wanted;
@@ -137,7 +137,7 @@ final class ScheduledProgram {
         return Instant.ofEpochSecond(definition.schedule().after(time.instant().getEpochSecond()));
     }
 
-    private OptionalInt run(ProcessSpec program, Instant due, Membership membership, Epoch epoch, Term term) {
+    private OptionalInt run(ProcessSpec program, Instant due, Membership membership, Epoch epoch, Supervision term) {
         reporter.accept("Starting the run for " + due + ".");
         Optional<Exit> exit =
                 term.runToEnd(program.forLease(epoch.toString(), "SCHEDULED").with("COORDINATOR_DUE", due.toString()));
@@ -157,7 +157,7 @@ final class ScheduledProgram {
     }
 
     /** Without this, a removed job would be overdue for ever. */
-    private void deleteRecord(Membership membership, Epoch epoch, Term term) {
+    private void deleteRecord(Membership membership, Epoch epoch, Supervision term) {
         long start = time.nanoTime();
         while (time.since(start).compareTo(REMOVAL_DELAY) < 0) {
             term.rest(SECOND);
@@ -180,7 +180,7 @@ final class ScheduledProgram {
         }
     }
 
-    private Optional<Instant> settle(Future<?> write, Term term) {
+    private Optional<Instant> settle(Future<?> write, Supervision term) {
         return term.awaitWrite(write) ? runner.settle() : Optional.empty();
     }
 }

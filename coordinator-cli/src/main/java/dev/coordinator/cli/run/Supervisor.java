@@ -281,7 +281,7 @@ final class Supervisor implements PrimaryListener {
     }
 
     /** One epoch as primary. All methods run on the supervising thread, which holds the monitor. */
-    private final class PrimaryTerm implements ScheduledProgram.Term {
+    private final class PrimaryTerm implements ScheduledProgram.Supervision {
 
         private final Membership membership;
         private final Epoch epoch;
