@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Value of the checkpoint of a job. {@code docs/reference/job-records.md} defines its JSON, which nodes and other
- * clients read too. {@link RunHistory} adds the fields that only inform operators.
+ * clients read too. {@link PastRuns} adds the fields that only inform operators.
  *
  * @param next the due time that the job waits for. Each earlier one was started or counted as missed. During a run with
  *     a fixed delay it is the time of that run, because the next one is not known yet

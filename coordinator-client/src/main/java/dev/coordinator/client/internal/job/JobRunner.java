@@ -6,7 +6,7 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
 import dev.coordinator.client.internal.job.JobRecord.RunResult;
-import dev.coordinator.client.internal.job.RunHistory.PastRun;
+import dev.coordinator.client.internal.job.PastRuns.PastRun;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +69,7 @@ public final class JobRunner {
             JobRecord record,
             String text,
             PastRun run,
-            RunHistory earlier,
+            PastRuns earlier,
             Map<String, String> undo,
             BooleanSupplier isPaused) {}
 
@@ -118,7 +118,7 @@ public final class JobRunner {
 
     private CompletableFuture<?> commitStep(Membership membership, Epoch epoch, JobStep step, String before, long now) {
         JobRecord record = step.record();
-        RunHistory earlier = RunHistory.parse(before).withoutOpenRun();
+        PastRuns earlier = PastRuns.parse(before).withoutOpenRun();
         Map<String, String> values = new HashMap<>();
         Map<String, String> undo = new HashMap<>(Map.of(job.checkpoint(), before));
         for (String request : step.followed()) {
@@ -144,9 +144,9 @@ public final class JobRunner {
 
     /** Gives back room that new jobs or other checkpoints need, without waiting for the next run. */
     private CompletableFuture<?> shrinkHistory(Membership membership, Epoch epoch, String stored) {
-        RunHistory history = RunHistory.parse(stored);
+        PastRuns history = PastRuns.parse(stored);
         String text = text(JobRecord.parse(stored).orElseThrow(), history, known);
-        return RunHistory.parse(text).equals(history)
+        return PastRuns.parse(text).equals(history)
                 ? NO_WRITE
                 : commit(membership, epoch, Map.of(job.checkpoint(), text));
     }
@@ -164,7 +164,7 @@ public final class JobRunner {
     private CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded, OptionalInt status) {
         JobRecord end = JobPlanner.finish(
                 job, started.orElseThrow().record(), succeeded, time.instant().getEpochSecond());
-        RunHistory history = historyAfterRun(end.run().result(), status);
+        PastRuns history = historyAfterRun(end.run().result(), status);
         ending = Optional.of(pool -> Map.of(job.checkpoint(), text(end, history, pool)));
         return commit(
                 membership, epoch, ending.get().apply(read(membership, epoch).orElse(known)));
@@ -175,7 +175,7 @@ public final class JobRunner {
      * as without this call. The future never fails.
      */
     public CompletableFuture<?> interrupt(Membership membership, Epoch epoch, int exitStatus) {
-        RunHistory history = historyAfterRun(RunResult.INTERRUPTED, OptionalInt.of(exitStatus));
+        PastRuns history = historyAfterRun(RunResult.INTERRUPTED, OptionalInt.of(exitStatus));
         String text = text(
                 started.orElseThrow().record(), history, read(membership, epoch).orElse(known));
         return commit(membership, epoch, Map.of(job.checkpoint(), text));
@@ -229,14 +229,14 @@ public final class JobRunner {
         return start.map(run -> Instant.ofEpochSecond(run.run().due()));
     }
 
-    private RunHistory historyAfterRun(RunResult result, OptionalInt status) {
+    private PastRuns historyAfterRun(RunResult result, OptionalInt status) {
         RunStart start = started.orElseThrow();
         PastRun run = start.run()
                 .ended(result, OptionalLong.of(time.since(startedNanos).toMillis()), status);
         return start.earlier().with(run, time.instant().getEpochSecond());
     }
 
-    private String text(JobRecord record, RunHistory history, Checkpoints pool) {
+    private String text(JobRecord record, PastRuns history, Checkpoints pool) {
         return history.addTo(record, job.checkpoint(), pool, time.instant().getEpochSecond());
     }
 

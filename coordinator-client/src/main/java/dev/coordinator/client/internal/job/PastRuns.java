@@ -23,9 +23,9 @@ import java.util.OptionalLong;
  *
  * @param runs newest first
  */
-record RunHistory(List<PastRun> runs, Tally failed) {
+record PastRuns(List<PastRun> runs, Tally failed) {
 
-    static final RunHistory NONE = new RunHistory(List.of(), new Tally(0, 0));
+    static final PastRuns NONE = new PastRuns(List.of(), new Tally(0, 0));
 
     private static final int MAX_RUNS = 10;
     private static final int MAX_RECORD_BYTES = 1024;
@@ -85,11 +85,11 @@ record RunHistory(List<PastRun> runs, Tally failed) {
     }
 
     /** Returns the history in a record; an empty one if it is damaged. */
-    static RunHistory parse(String record) {
+    static PastRuns parse(String record) {
         return JobRecord.ifValid(() -> {
                     JsonObject json = JsonParser.parseString(record).getAsJsonObject();
                     JsonArray runs = json.has("runs") ? json.get("runs").getAsJsonArray() : new JsonArray();
-                    return new RunHistory(
+                    return new PastRuns(
                             runs.asList().stream()
                                     .map(run -> PastRun.parse(run.getAsJsonArray()))
                                     .toList(),
@@ -99,8 +99,8 @@ record RunHistory(List<PastRun> runs, Tally failed) {
     }
 
     /** Returns the history for a primary that runs nothing at the moment: a run that is still open was interrupted. */
-    RunHistory withoutOpenRun() {
-        return new RunHistory(
+    PastRuns withoutOpenRun() {
+        return new PastRuns(
                 runs.stream()
                         .map(run -> run.result == RunResult.RUNNING
                                 ? run.ended(RunResult.INTERRUPTED, run.millis, run.exitStatus)
@@ -110,10 +110,10 @@ record RunHistory(List<PastRun> runs, Tally failed) {
     }
 
     /** Adds the latest run, which starts or has ended. */
-    RunHistory with(PastRun latest, long now) {
+    PastRuns with(PastRun latest, long now) {
         List<PastRun> all = new ArrayList<>(runs);
         all.add(0, latest);
-        return new RunHistory(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
+        return new PastRuns(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
     }
 
     /**
