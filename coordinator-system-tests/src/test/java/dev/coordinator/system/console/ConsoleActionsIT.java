@@ -140,7 +140,7 @@ final class ConsoleActionsIT {
 
         browser.click("[data-action='drain host=h1']");
         browser.awaitText("#effect", pool + ": switch over to b, then cordon a");
-        assertThat(browser.text("#effect")).contains("alone: no instance elsewhere can be primary");
+        assertThat(browser.text("#effect")).contains("alone: no other instance can be primary");
         browser.type("dialog input[name=reason]", "new kernel");
         assertThat(browser.text("#equivalent")).isEqualTo("coordctl drain --label host=h1 --comment 'new kernel'");
         confirm();
@@ -181,7 +181,7 @@ final class ConsoleActionsIT {
         checkIn("a", "{\"electable\": false}");
         browser.run("proceed()");
 
-        browser.awaitText(".notice", pool + ": no instance elsewhere can be primary");
+        browser.awaitText(".notice", pool + ": no other instance can be primary");
         assertThat(node.rest().read("/v1/pools/" + pool + "/instances/b").toString())
                 .doesNotContain("cordon");
     }
