@@ -30,7 +30,8 @@ final class TutorialIT {
 
     /** What differs each time: points in time, measured durations, and what is counted from these. */
     private static final Pattern MEASURED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}"
-            + "|\\b[\\d.]+m?s(?= ago| after| before)"
+            + "|\\b[\\d.]+m?s(?= ago)"
+            + "|(?<=no working primary for )[\\d.]+m?s"
             + "|\\b\\d+(?= missed check-ins)");
 
     /** Bash reports a killed background process during whichever command comes next. */
