@@ -33,7 +33,8 @@ final class GatewayJsonTest {
                         "{\"pool\":\"a\\u003c\\\"b\\\"\",\"kind\":\"CHANGE_KIND_GRANTED\",\"cause\":99,\"from\":\"\","
                                 + "\"to\":\"\",\"epoch\":\"18446744073709551615\",\"time\":\"1970-01-01T00:00:01.500Z\","
                                 + "\"logIndex\":\"0\",\"vacantForMs\":\"0\",\"candidates\":[],\"actor\":\"\",\"comment\":\"\","
-                                + "\"missedCheckIns\":0,\"previousSilentForMs\":\"0\",\"text\":\"\",\"severity\":\"SEVERITY_UNSPECIFIED\"}");
+                                + "\"missedCheckIns\":0,\"previousSilentForMs\":\"0\",\"text\":\"\",\"severity\":\"SEVERITY_UNSPECIFIED\","
+                                + "\"planned\":false,\"outageMs\":\"0\"}");
     }
 
     @Test

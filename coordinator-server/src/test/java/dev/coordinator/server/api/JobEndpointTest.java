@@ -104,6 +104,11 @@ final class JobEndpointTest {
                         JobRequests.describe(change.getComment()).stream().toList())
                 .containsExactly(
                         "job backup was paused", "a run of job backup was requested", "job backup was resumed");
+
+        pause("admin");
+        resume();
+        String times = "\"from\":" + now + ",\"at\":" + now;
+        assertThat(checkpoints()).containsEntry("job-resume/backup", "{" + times + ",\"earlier\":[{" + times + "}]}");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class JobPlanner {
         // A resume is followed first, in steps of its own, so that taking back a start never has to undo it.
         boolean runsNow = requests.runNow()
                 && (restored
-                        || requests.endedPause().isEmpty()
+                        || requests.endedPauses().isEmpty()
                         || scheduled.run().result() == RunResult.RUNNING);
         JobRecord record = runsNow ? planner.runNow(scheduled, restored) : scheduled;
         return record.equals(old) && !restored && planner.followed.isEmpty()
@@ -148,9 +148,9 @@ final class JobPlanner {
         if (record.used().contains(record.next())) {
             record = record.withNext(record.used().firstOpenAfter(record.next(), schedule));
         }
-        if (requests.endedPause().isPresent()) {
+        if (!requests.endedPauses().isEmpty()) {
             if (!restored) {
-                return resume(record, requests.endedPause().get());
+                return resume(record);
             }
             followed.add(PendingRequests.RESUME);
         }
@@ -170,14 +170,28 @@ final class JobPlanner {
         return requests.runNow() && record.next() <= lastBefore ? catchUp(record, lastBefore, false) : record;
     }
 
+    /** Follows the oldest pause that the record doesn't reflect yet. The request stays until that is the last one. */
+    private JobRecord resume(JobRecord record) {
+        List<EndedPause> pauses = requests.endedPauses();
+        for (EndedPause earlier : pauses.subList(0, pauses.size() - 1)) {
+            JobRecord after = skip(record, earlier, false);
+            if (!after.equals(record)) {
+                return after;
+            }
+        }
+        return skip(record, pauses.get(pauses.size() - 1), true);
+    }
+
     /** Skips the due times within a pause. One that was due before it is still made up or counted, in an earlier step. */
-    private JobRecord resume(JobRecord record, EndedPause pause) {
+    private JobRecord skip(JobRecord record, EndedPause pause, boolean isLast) {
         long end = Math.min(pause.to(), now);
         long lastBefore = Math.min(pause.from() - 1, end);
         if (record.next() <= lastBefore) {
             return requests.paused() && !requests.runNow() ? record : catchUp(record, lastBefore, false);
         }
-        followed.add(PendingRequests.RESUME);
+        if (isLast) {
+            followed.add(PendingRequests.RESUME);
+        }
         long next =
                 schedule instanceof JobSchedule.FixedDelay ? end : record.used().firstOpenAfter(end, schedule);
         return record.withNext(Math.max(record.next(), next));

@@ -1,17 +1,19 @@
 package dev.coordinator.client.internal.job;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.coordinator.client.Checkpoints;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
  * What an operator has requested for a job. Nodes store each request as a checkpoint of its own, so that it never
  * competes with a write of the record. The primary removes a run or a resume in the write that follows it.
  *
- * @param endedPause a pause that has ended, and that the record doesn't reflect yet
+ * @param endedPauses pauses that have ended, and that the record doesn't reflect yet; oldest first
  */
-record PendingRequests(OptionalLong pausedAt, boolean runNow, Optional<EndedPause> endedPause) {
+record PendingRequests(OptionalLong pausedAt, boolean runNow, List<EndedPause> endedPauses) {
 
     static final String RUN = "job-run/";
     static final String PAUSE = "job-pause/";
@@ -26,7 +28,25 @@ record PendingRequests(OptionalLong pausedAt, boolean runNow, Optional<EndedPaus
                         .mapToLong(text -> time(text, "at"))
                         .findAny(),
                 checkpoints.get(RUN + job).isPresent(),
-                checkpoints.get(RESUME + job).map(text -> new EndedPause(time(text, "from"), time(text, "at"))));
+                checkpoints.get(RESUME + job).map(PendingRequests::endedPauses).orElse(List.of()));
+    }
+
+    /** A resume lists the pauses of earlier ones that no primary has followed yet. */
+    private static List<EndedPause> endedPauses(String resume) {
+        List<String> all = new ArrayList<>(JobRecord.ifValid(() -> {
+                    JsonElement earlier =
+                            JsonParser.parseString(resume).getAsJsonObject().get("earlier");
+                    return earlier == null
+                            ? List.<String>of()
+                            : earlier.getAsJsonArray().asList().stream()
+                                    .map(JsonElement::toString)
+                                    .toList();
+                })
+                .orElse(List.of()));
+        all.add(resume);
+        return all.stream()
+                .map(pause -> new EndedPause(time(pause, "from"), time(pause, "at")))
+                .toList();
     }
 
     boolean paused() {

@@ -320,8 +320,28 @@ final class JobPlannerTest {
         assertThat(record().missed().count()).as("the first and the sixth hour").isEqualTo(2);
     }
 
+    @Test
+    void primaryThatSawNeitherOfTwoPausesRunsOnlyWhatWasDueBetweenThem() {
+        runAt(START + 10);
+        requests.put(
+                "job-resume/report",
+                "{\"from\":%d,\"at\":%d,\"earlier\":[{\"from\":%d,\"at\":%d}]}"
+                        .formatted(START + 4 * HOUR + 1, START + 6 * HOUR + 1, START + 20, START + 3 * HOUR + 1));
+
+        assertThat(runAt(START + 6 * HOUR + 2)).containsExactly(START + 4 * HOUR);
+        assertThat(record().missed().count()).isZero();
+        assertThat(requests).isEmpty();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"x", "{\"from\":-1}", "{\"from\":1728000020,\"at\":99999999999}"})
+    @ValueSource(
+            strings = {
+                "x",
+                "{\"earlier\":[1]}",
+                "{\"earlier\":1}",
+                "{\"from\":-1}",
+                "{\"from\":1728000020,\"at\":99999999999}"
+            })
     void resumeWithWrongTimesSkipsNoFutureRun(String request) {
         runAt(START + 10);
         requests.put("job-resume/report", request);

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.lease.PoolCheckpoints;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 public final class JobRequests {
 
     private static final int MAX_NOTE_CHARACTERS = 80;
+    private static final int MAX_EARLIER_PAUSES = 8;
 
     /** In a fuller pool a pause omits its author and reason, because the records need the room. */
     private static final int MAX_BYTES_FOR_NOTES = PoolCheckpoints.MAX_BYTES * 3 / 4;
@@ -56,8 +58,22 @@ public final class JobRequests {
         if (!has(PoolJobs.PAUSE)) {
             return Map.of();
         }
-        String times = "{\"from\":" + time(PoolJobs.PAUSE, "at") + ",\"at\":" + nowSeconds + "}";
-        return Map.of(PoolJobs.PAUSE + job, "", PoolJobs.RESUME + job, has(PoolJobs.RECORD) ? times : "");
+        JsonObject resume = new JsonObject();
+        resume.addProperty("from", time(PoolJobs.PAUSE, "at"));
+        resume.addProperty("at", nowSeconds);
+        stored(PoolJobs.RESUME).ifPresent(pending -> addEarlier(pending, resume));
+        return Map.of(PoolJobs.PAUSE + job, "", PoolJobs.RESUME + job, has(PoolJobs.RECORD) ? resume.toString() : "");
+    }
+
+    /** Keeps the pauses of a resume that no primary has followed yet. Beyond the limit, the last two become one. */
+    private void addEarlier(JsonObject pending, JsonObject resume) {
+        JsonArray earlier = pending.remove("earlier") instanceof JsonArray list ? list : new JsonArray();
+        if (earlier.size() < MAX_EARLIER_PAUSES) {
+            earlier.add(pending);
+        } else {
+            resume.addProperty("from", time(PoolJobs.RESUME, "from"));
+        }
+        resume.add("earlier", earlier);
     }
 
     /** Returns what a request has done, if this is the comment of its entry in the history. */
