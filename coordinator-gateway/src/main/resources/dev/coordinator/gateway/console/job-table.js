@@ -28,7 +28,7 @@ const VERBS = {
   },
   resume: {
     words: 'Resume',
-    effect: ['The job would run again at its next due time.', 'The due times within the pause are not made up.'],
+    effect: ['The job would run again at its next due time.', 'The due times within the pause are not made up. A run that was due before the pause, or whose fixed delay has passed, starts at once.'],
     done: 'The job is resumed',
   },
 };

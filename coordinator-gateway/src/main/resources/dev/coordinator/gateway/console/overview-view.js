@@ -50,7 +50,7 @@ export class OverviewView {
     /** @type {Feed<Events>} */
     this.#events = new Feed((consistency, signal) => get('events', { limit: EVENTS, consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     /** @type {Feed<{failed: number}>} */
-    this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), PAUSE_MS, context);
+    this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     this.source = this.#feed.source;
   }
 

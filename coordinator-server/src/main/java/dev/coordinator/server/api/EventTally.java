@@ -6,14 +6,19 @@ import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.v1.EventCause;
 import dev.coordinator.v1.EventGroup;
 import dev.coordinator.v1.Severity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Group of events with one cause, while it is collected. It counts all of them, and keeps the newest. */
 final class EventTally {
 
     static final int MAX_EVENTS = 20;
+
+    private static final int RESTARTS_OF_A_CRASH_LOOP = 15;
+    private static final long CRASH_LOOP_MILLIS = Duration.ofMinutes(10).toMillis();
 
     private final List<HistoryEvent> newest = new ArrayList<>(1);
     private final HistoryEvent example;
@@ -45,11 +50,23 @@ final class EventTally {
     static EventTally ofSeries(List<HistoryEvent> series) {
         EventTally tally = new EventTally(series.get(0));
         series.stream().skip(1).forEach(event -> tally.add(new EventTally(event)));
-        if (series.get(0).isFailure()) {
+        if (series.get(0).isFailure() || restartsQuickly(series)) {
             tally.isCrashLoop = true;
             tally.severity = Severity.SEVERITY_PROBLEM;
         }
         return tally;
+    }
+
+    /** A program that crashes may still leave in order. A deployment restarts each instance only once. */
+    private static boolean restartsQuickly(List<HistoryEvent> series) {
+        List<Long> restarts = series.stream()
+                .filter(event -> event.change().cause() == Change.ChangeCause.LEFT
+                        || event.change().cause() == Change.ChangeCause.RELEASED)
+                .map(HistoryEvent::startMillis)
+                .toList();
+        return IntStream.rangeClosed(0, restarts.size() - RESTARTS_OF_A_CRASH_LOOP)
+                .anyMatch(first ->
+                        restarts.get(first + RESTARTS_OF_A_CRASH_LOOP - 1) - restarts.get(first) <= CRASH_LOOP_MILLIS);
     }
 
     void add(EventTally other) {

@@ -49,10 +49,21 @@ record HistoryEvent(
         String host = history.hostOf(grant.from().isPresent() ? grant.from() : grant.to());
         // A grant carries the reason for which the primary was asked to stop, even if it then died.
         boolean hasDied = leaseEnd != null && leaseEnd.cause() == ChangeCause.PROCESS_DIED;
-        long outage = grant.outageMillis();
+        long outage = leaseEnd != null
+                        && hasLeftOthersBehind(leaseEnd)
+                        && grant.vacantForMillis() >= Change.LONG_HANDOVER_MILLIS
+                ? grant.vacantForMillis()
+                : grant.outageMillis();
         long start = grant.wallMillis() - (grant.isPlanned() ? grant.vacantForMillis() : outage);
         return new HistoryEvent(
                 grant, hasDied ? EventCause.EVENT_CAUSE_CRASH : causeOfMove(grant), host, start, outage, false);
+    }
+
+    /** Whether the primary has left a pool that still had instances, of which none could take over. It wasn't idle. */
+    private static boolean hasLeftOthersBehind(Change leaseEnd) {
+        return leaseEnd.cause() == ChangeCause.LEFT
+                && leaseEnd.rankedCandidates().stream()
+                        .anyMatch(candidate -> candidate.verdict() != Change.RankedCandidate.Verdict.LEFT);
     }
 
     private static HistoryEvent vacancy(HistoryView history, Change leaseEnd, long nowMillis) {

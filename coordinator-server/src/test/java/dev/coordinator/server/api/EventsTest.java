@@ -210,6 +210,39 @@ final class EventsTest {
     }
 
     /** The process dies, and is primary again after a pause. */
+    @Test
+    void aNightWithoutAPrimaryIsAnOutageUnlessThePoolWasIdle() {
+        checkIn("idle", "a", "h1");
+        checkIn("stuck", "a", "h1");
+        node.leases().checkIn(request("stuck", "b", "h2").setElectable(false).build());
+        leave("idle", false);
+        leave("stuck", false);
+        node.log.pass(600_000);
+        checkIn("idle", "a", "h1");
+        checkIn("stuck", "a", "h1");
+
+        assertThat(list(all().setSeverity(Severity.SEVERITY_PROBLEM)).getGroupsList())
+                .singleElement()
+                .satisfies(group -> {
+                    assertThat(group.getPool()).isEqualTo("stuck");
+                    assertThat(group.getLongestOutageMs()).isEqualTo(600_000);
+                });
+    }
+
+    @Test
+    void aProgramThatLeavesInOrderEveryFewSecondsIsInACrashLoop() {
+        for (int restart = 0; restart < 20; restart++) {
+            checkIn("mailer", "a", "h1");
+            leave("mailer", false);
+            node.log.pass(5_000);
+        }
+
+        assertThat(texts(all().setSeverity(Severity.SEVERITY_PROBLEM)))
+                .singleElement()
+                .asString()
+                .startsWith("crash loop");
+    }
+
     private void crash(String pool, int times, long pauseMillis) {
         checkIn(pool, "a", "h3");
         for (int crash = 0; crash < times; crash++) {
