@@ -44,7 +44,7 @@ class ConnectionFile:
 def connection_file_of(
     given: "Union[str, os.PathLike[str], None]", nodes: Union[str, Sequence[str], None]
 ) -> Optional[ConnectionFile]:
-    """Returns the given file. That of the variable counts only if nothing names other nodes, which must not get its token."""
+    """Returns the given file. The variable counts only if nothing names other nodes, which must not get its token."""
     names_nodes = nodes or os.environ.get("COORDINATOR_URLS")
     path = given or (None if names_nodes else os.environ.get(VARIABLE))
     return ConnectionFile(path) if path else None
