@@ -139,6 +139,22 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                 .toList();
     }
 
+    /** Whether the first process has not exited. Java notices an exit only later. */
+    boolean firstProcessRuns() {
+        return ProcessStat.of(group)
+                .filter(first -> first.started == started && first.isAlive())
+                .isPresent();
+    }
+
+    /** Process groups of a session, except its first. A command such as {@code timeout} creates one. */
+    static List<Long> otherGroupsOf(long session) {
+        return processes()
+                .filter(entry -> entry.session == session && entry.group != session)
+                .map(ProcessStat::group)
+                .distinct()
+                .toList();
+    }
+
     /** Reason why a process of the program may live outside of its group and session; empty if there is none. */
     Optional<String> possibleSurvivor(String pool, String instance) {
         if (!isOfThisBoot()) {

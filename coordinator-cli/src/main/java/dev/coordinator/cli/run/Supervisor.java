@@ -314,7 +314,10 @@ final class Supervisor implements PrimaryListener {
                 long started = uptimeClock.hundredths();
                 Optional<WatchedProcess> ended =
                         runProcess(runConfig.program().forLease(epoch.toString(), cause), NO_TIMEOUT);
-                if (!stopReason.isEmpty()) {
+                // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
+                boolean hasExitedByItself =
+                        ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
+                if (!stopReason.isEmpty() && !hasExitedByItself) {
                     boolean last = endingSignal.isPresent() && ended.isPresent();
                     return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
                 }
@@ -354,7 +357,7 @@ final class Supervisor implements PrimaryListener {
         @Override
         public Optional<ScheduledProgram.Exit> runToEnd(ProcessSpec program) {
             return runProcess(program, NO_TIMEOUT)
-                    .map(ended -> new ScheduledProgram.Exit(ended.exitStatus(), !stopReason.isEmpty()));
+                    .map(ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff()));
         }
 
         @Override

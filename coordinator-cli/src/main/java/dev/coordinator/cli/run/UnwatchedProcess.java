@@ -21,8 +21,8 @@ final class UnwatchedProcess {
         return process;
     }
 
-    /** Kills the process and its process group. */
+    /** Kills the process and all others of its session. */
     static void kill(Process process) {
-        Watchdog.signalDirectly(process.pid(), "KILL");
+        Watchdog.signalSession(process.pid(), "KILL");
     }
 }

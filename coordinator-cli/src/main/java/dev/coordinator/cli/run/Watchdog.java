@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Watchdog process: ends the process group of one program at its deadlines, and when coordctl dies.
+ * Watchdog process: ends the session of one program at its deadlines, and when coordctl dies.
  *
  * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end
- * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the group, so that no
+ * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the session, so that no
  * program is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may
  * take seconds.
  */
@@ -57,7 +57,7 @@ final class Watchdog {
     }
 
     /**
-     * Starts a watchdog for a process group.
+     * Starts a watchdog for the session whose first process group this is.
      *
      * @param stopSignal sent when the time is over, or when coordctl has died
      * @param onWatching runs on another thread once the watchdog watches the group
@@ -209,8 +209,14 @@ final class Watchdog {
         }
     }
 
-    /** Sends a signal to a process group without a watchdog. */
-    static void signalDirectly(long group, String name) {
+    /** Sends a signal to all process groups of a session, without a watchdog. */
+    static void signalSession(long session, String name) {
+        signalGroup(session, name);
+        ProcessGroupRecord.otherGroupsOf(session).forEach(group -> signalGroup(group, name));
+    }
+
+    /** Sends a signal to one process group, without a watchdog. */
+    static void signalGroup(long group, String name) {
         try {
             Process kill = new ProcessBuilder(
                             List.of("bash", "-c", "kill -s \"$1\" -- \"-$2\"", "bash", name, Long.toString(group)))

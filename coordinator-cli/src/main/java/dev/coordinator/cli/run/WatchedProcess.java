@@ -57,6 +57,7 @@ final class WatchedProcess {
     private long watchedUntil;
     private Optional<String> sentStopSignal = Optional.empty();
     private boolean started;
+    private boolean cutOff;
     private Runnable onEndOfWatchdog = () -> {};
 
     private WatchedProcess(
@@ -122,7 +123,7 @@ final class WatchedProcess {
             return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines, uptimeClock, time);
         } catch (IOException e) {
             process.destroyForcibly();
-            Watchdog.signalDirectly(process.pid(), "KILL"); // The watchdog may have started it before it died.
+            Watchdog.signalSession(process.pid(), "KILL"); // The watchdog may have started it before it died.
             throw e;
         }
     }
@@ -195,7 +196,7 @@ final class WatchedProcess {
 
     synchronized void signal(String name) {
         if (!watchdog.signal(name)) {
-            Watchdog.signalDirectly(process.pid(), name);
+            Watchdog.signalGroup(process.pid(), name);
         }
     }
 
@@ -208,7 +209,7 @@ final class WatchedProcess {
         stopWith(orTerm(stopSignal.or(() -> preferredSignal)), kill);
     }
 
-    /** Kills the process group now. */
+    /** Kills all processes of the session now. */
     void kill() {
         stopWith("KILL", 0);
     }
@@ -217,17 +218,19 @@ final class WatchedProcess {
         if (sentStopSignal.isPresent() && kill == deadlines.killAt()) {
             return;
         }
+        noteCutOff();
         sentStopSignal = Optional.of(signal);
         deadlines = new StopDeadlines(Math.min(deadlines.stopAt(), kill), kill);
         if (!started) {
             process.destroyForcibly();
         } else if (!watchdog.stop(signal, kill) && !replaceWatchdog()) {
-            Watchdog.signalDirectly(process.pid(), signal);
+            Watchdog.signalSession(process.pid(), signal);
         }
     }
 
     void killWithoutWatchdog() {
-        Watchdog.signalDirectly(process.pid(), "KILL");
+        noteCutOff();
+        Watchdog.signalSession(process.pid(), "KILL");
     }
 
     /**
@@ -241,10 +244,9 @@ final class WatchedProcess {
             return false;
         }
         Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT), time);
-        if (byClock.isEmpty()) {
-            killLeftovers();
-        }
-        // A process that has left the group may keep the pipe open.
+        noteReport(byClock);
+        killLeftovers(); // The watchdog may have died, or missed a process that was created during its last look.
+        // A process that has left the session may keep the pipe open.
         output.ifPresent(end -> time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, end::await));
         try {
             ProcessGroupRecord.clear(lock);
@@ -252,6 +254,20 @@ final class WatchedProcess {
             return byClock.orElse(false); // The next run checks the processes, and finds none.
         }
         return byClock.orElse(false);
+    }
+
+    /** Whether the program still ran when it was told to stop. Call it after {@link #finish}. */
+    synchronized boolean wasCutOff() {
+        return cutOff;
+    }
+
+    private synchronized void noteCutOff() {
+        cutOff = cutOff || record.firstProcessRuns();
+    }
+
+    /** A watchdog that has died without a report may have stopped the program first. */
+    private synchronized void noteReport(Optional<Boolean> byClock) {
+        cutOff = cutOff || byClock.orElseGet(() -> deadlines.isTimeToStop(uptimeClock.hundredths()));
     }
 
     /**

@@ -1,20 +1,19 @@
-# Watchdog process for one program of `coordctl run`: ends its process group at the deadlines, or when coordctl has died.
+# Watchdog process for one program of `coordctl run`: ends the processes of its session at the deadlines, or when coordctl has died.
 #
 # `bash -s` reads this script from standard input, and then commands from coordctl, one per line:
 #   watch GROUP SIGNAL STOP TERM KILL
-#                        start: the process group, its stop signal, its time to stop after coordctl has died, and the deadlines
+#                        start: the first process group and id of the session, its stop signal, its time to stop after coordctl has died, and the deadlines
 #   ahead HUNDREDTHS     offset of coordctl's clock to /proc/uptime
 #   until TERM KILL      new deadlines
-#   signal NAME          send a signal to the group
-#   stop NAME KILL       send the stop signal, and set the deadline for KILL
+#   signal NAME          send a signal to the first group
+#   stop NAME KILL       send the stop signal to all groups, and set the deadline for KILL
 #   done                 the first process of the group has ended: end the remaining ones
-# Output: `watching` once the group exists; `gone WHO` at the end, where WHO is `guard` if a deadline ended the group, else `other`.
+# Output: `watching` once the group exists; `gone WHO` at the end, where WHO is `guard` if a deadline ended the first process, else `other`.
 # The end of standard input means that coordctl has died.
 #
 # Times are hundredths of a second of /proc/uptime, which continues while the machine is suspended or coordctl is stopped.
 # The watchdog and the program hold a lock on the file PRIMARY_GUARD_LOCK while they live.
 set -u
-shopt -s extglob
 LC_ALL=C
 trap "" INT TERM HUP QUIT USR1 USR2 PIPE
 
@@ -29,22 +28,49 @@ now() {
   now=$((uptime + ahead))
 }
 
-send() { kill -s "$1" -- "-$group" 2>/dev/null; }
-
-# Whether the group has a live process. Zombies don't count, if /proc shows them.
-lives() {
-  local entry stat state dead=0
-  kill -s 0 -- "-$group" 2>/dev/null || return 1
-  ((finishing)) || return 0
-  for entry in /proc/[0-9]*/stat; do
+# Looks for processes of the session among these. Sets `members` to their files, `others` to their process groups except the first,
+# and `live` to whether one of them is no zombie. A command such as `timeout` creates a process group, but stays in the session.
+scan() { # /proc/PID/stat...
+  local entry stat
+  members=() others=' ' live=0
+  for entry; do
+    stat=''
     { IFS= read -r -d '' stat <"$entry"; } 2>/dev/null
-    stat=${stat##*) }
-    state=${stat%% *}
-    [[ $stat == "$state "*([0-9])" $group "* ]] || continue
-    [[ $state == [ZX] ]] || return 0
-    dead=1
+    [[ $stat == *" $group "* ]] || continue
+    # shellcheck disable=SC2086 # State, parent, group, session and further numbers.
+    set -- ${stat##*) }
+    [[ ${4:-} == "$group" ]] || continue
+    members+=("$entry")
+    [[ $1 == [ZX] ]] || live=1
+    [[ $3 == "$group" || $others == *" $3 "* ]] || others+="$3 "
   done
-  ((!dead))
+}
+
+# Sends a signal once to each process group of the session. The known ones come first, because a host may have many processes.
+send() { # SIGNAL
+  local each sent
+  ((!emptied)) || return 0
+  kill -s "$1" -- "-$group" 2>/dev/null
+  scan ${members[@]+"${members[@]}"}
+  sent=$others
+  for each in $sent; do kill -s "$1" -- "-$each" 2>/dev/null; done
+  scan /proc/[0-9]*/stat
+  for each in $others; do [[ $sent == *" $each "* ]] || kill -s "$1" -- "-$each" 2>/dev/null; done
+}
+
+# Whether the session has a live process. Zombies don't count, if /proc shows them.
+lives() {
+  ((!emptied)) || return 1
+  scan ${members[@]+"${members[@]}"}
+  ((live)) || scan /proc/[0-9]*/stat
+  ((live)) || { [[ -z ${members[*]+any} ]] && kill -s 0 -- "-$group" 2>/dev/null; }
+}
+
+# Whether the first process runs. While coordctl is stopped, one that has exited remains as a zombie.
+first_runs() {
+  local stat=''
+  { IFS= read -r -d '' stat <"/proc/$group/stat"; } 2>/dev/null
+  if [[ -n $stat ]]; then [[ ${stat##*) } != [ZX]* ]]; else kill -s 0 "$group" 2>/dev/null; fi
 }
 
 stop() { # SIGNAL KILL
@@ -57,7 +83,7 @@ watch() { # GROUP SIGNAL STOP TERM KILL
   local tries
   group=$1 stop_signal=$2 stop_time=$3 term_at=$4 kill_at=$5
   for ((tries = 0; tries < 200; tries++)); do
-    lives && { echo watching; return; }
+    kill -s 0 -- "-$group" 2>/dev/null && { echo watching; return; }
     sleep 0.01
   done
   exit 1
@@ -71,7 +97,7 @@ obey() { # WORD...
       ((ahead >= $2)) || ahead=$2
       ;;
     until) ((termed)) || { term_at=$2 kill_at=$3; } ;;
-    signal) send "$2" ;;
+    signal) kill -s "$2" -- "-$group" 2>/dev/null ;;
     stop) asked=1 && stop "$2" "$3" ;;
     done)
       # The remaining processes may not know the stop signal of the first one: they get TERM.
@@ -85,10 +111,12 @@ obey() { # WORD...
 
 act_by_the_clock() {
   if ((now >= kill_at)); then
-    ((asked)) || by=guard
+    ((asked || emptied)) || ! first_runs || by=guard
     send KILL
+    # coordctl may stay stopped for hours. An empty session stays empty.
+    lives || emptied=1
   elif ((now >= term_at && !termed)); then
-    by=guard
+    ! first_runs || by=guard
     stop "$stop_signal" "$kill_at"
   fi
 }
@@ -131,6 +159,7 @@ rest() {
 main() {
   local now=0 line='' carry='' pause next
   group='' stop_signal=TERM stop_time=0 term_at=0 kill_at=0 termed=0 asked=0 finishing=0 by=other
+  members=() others=' ' live=0 emptied=0
   exec 9<"$PRIMARY_GUARD_LOCK" && flock -s 9 || exit 1
   while :; do
     line=''

@@ -72,6 +72,7 @@ class WatchdogTest {
         awaitEnd(process);
         assertThat(process.exitStatus()).isEqualTo(137);
         assertThat(process.finish()).isFalse();
+        assertThat(process.wasCutOff()).isTrue();
     }
 
     @Test
@@ -82,6 +83,7 @@ class WatchdogTest {
         assertThat(ready()).exists();
         assertThat(process.exitStatus()).isEqualTo(137);
         assertThat(process.finish()).isTrue();
+        assertThat(process.wasCutOff()).isTrue();
     }
 
     /** Requested by the watchdog at the deadline, or by coordctl. */
@@ -131,6 +133,54 @@ class WatchdogTest {
 
         long left = Long.parseLong(Files.readString(child).strip());
         assertThat(isAlive(left)).isFalse();
+    }
+
+    @Test
+    void theStopSignalReachesEachProcessGroupOfTheSession() throws Exception {
+        WatchedProcess process = start(inOwnGroup("exec sleep 600") + "wait", LONG);
+        long child = awaitChild();
+
+        process.stop(Optional.empty(), uptimeClock.hundredths() + 100 * LONG);
+
+        await("the end of the other group").until(() -> !isAlive(child));
+        awaitEnd(process);
+        process.finish();
+    }
+
+    @Test
+    void withoutAWatchdogEachProcessGroupOfTheSessionIsKilled() throws Exception {
+        WatchedProcess process = start(inOwnGroup(stubborn()) + "wait", 100 * LONG);
+        long child = awaitChild();
+
+        process.killWithoutWatchdog();
+
+        await("the end of the other group").until(() -> !isAlive(child));
+        process.finish();
+    }
+
+    /** As if coordctl were frozen from before the exit until after the deadlines. */
+    @Test
+    void aProgramThatHasExitedIsNotCutOffButItsOtherGroupsEndAtTheDeadline() throws Exception {
+        WatchedProcess process = start(inOwnGroup(stubborn()) + "exit 3", SOON);
+        long child = awaitChild();
+
+        await("the end of the other group").until(() -> !isAlive(child));
+        process.stop(Optional.empty(), uptimeClock.hundredths());
+
+        assertThat(process.finish()).isFalse();
+        assertThat(process.wasCutOff()).isFalse();
+        assertThat(process.exitStatus()).isEqualTo(3);
+    }
+
+    /** Starts a script in a process group of its own, as {@code timeout} does. */
+    private String inOwnGroup(String script) {
+        return "set -m; (" + script + ") & echo $! >'" + directory.resolve("child") + "'; set +m; ";
+    }
+
+    private long awaitChild() throws IOException {
+        Path child = directory.resolve("child");
+        await("the child").until(() -> child.toFile().length() > 0);
+        return Long.parseLong(Files.readString(child).strip());
     }
 
     /** Reads only once, because a zombie may be reaped at any moment. */
