@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Translation of the entries of a crontab into what the supervisor runs.
@@ -33,12 +34,33 @@ record JobSpecs(
         BiConsumer<String, String> output) {
 
     /**
-     * Last step before the job's shell. The crontab's PATH is set only here, because the steps before need their tools.
-     * Users such as nobody have no home directory, but a HOME that the crontab sets must exist.
+     * Prefix of the variables that carry those of the crontab, each as NAME=VALUE, past the programs that start a job.
+     * These programs may run as root, so a variable such as LD_PRELOAD must not apply to them. Arguments can't carry the
+     * values, because every user of the host can read arguments.
+     */
+    private static final String CARRIER = "COORDCTL_CRONTAB_";
+
+    /** Variables that identify a run. The crontab can't replace them. */
+    private static final Pattern RESERVED = Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|CHECKPOINT)");
+
+    /**
+     * Last step before the job's shell, as the job's user. It sets the crontab's variables; {@code env} sets those that
+     * bash can't, such as UID. Users such as nobody have no home directory, but a HOME that the crontab sets must exist.
      */
     private static final String START_SHELL = """
+            [[ $HOME ]] || { unset HOME; export HOME=~; }
+            [[ $LOGNAME ]] || export LOGNAME=$(id -un 2>/dev/null)
+            coordctl_all=() coordctl_rest=()
+            for coordctl_each in "${!COORDCTL_CRONTAB_@}"; do
+              coordctl_all+=("${!coordctl_each}")
+              unset "$coordctl_each"
+            done
+            for coordctl_each in "${coordctl_all[@]}"; do
+              [[ ${coordctl_each%%=*} != *[![:alnum:]_]* ]] && command export "$coordctl_each" 2>/dev/null ||
+                coordctl_rest+=("$coordctl_each")
+            done
             if [[ $1 == required || -d $HOME ]]; then cd -- "$HOME" || exit; else cd /; fi
-            (($# < 3)) || export PATH=$3
+            ((${#coordctl_rest[@]} == 0)) || exec /usr/bin/env -- "${coordctl_rest[@]}" "$SHELL" -c "$2"
             exec -- "$SHELL" -c "$2"
             """;
 
@@ -62,12 +84,15 @@ record JobSpecs(
         Map<String, String> environment = new TreeMap<>(Map.of("SHELL", "/bin/sh"));
         account.ifPresent(
                 user -> environment.putAll(Map.of("HOME", user.home(), "LOGNAME", user.name(), "USER", user.name())));
-        environment.putAll(entry.variables());
+        entry.variables().forEach((variable, value) -> {
+            if (!RESERVED.matcher(variable).matches()) {
+                environment.put(CARRIER + environment.size(), variable + "=" + value);
+            }
+        });
         List<String> command =
                 new ArrayList<>(account.map(Account::commandPrefix).orElse(List.of()));
         String home = entry.variables().containsKey("HOME") ? "required" : "optional";
         command.addAll(List.of("bash", "-p", "-c", START_SHELL, "cron", home, entry.command()));
-        Optional.ofNullable(environment.remove("PATH")).ifPresent(command::add);
         boolean isOwnUser = account.filter(Account::isOther).isEmpty();
         return new JobSpec(
                 JobAnnouncement.addTo(member(name), List.of(definition)),

@@ -1,0 +1,73 @@
+package dev.coordinator.cli.cron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.cron.CrontabParser.Dialect;
+import dev.coordinator.cli.run.SupervisedJob.JobSpec;
+import dev.coordinator.client.Member;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The variables of a job, and of the programs that start it. */
+final class JobSpecsTest {
+
+    private static final String VARIABLES = """
+            LD_LIBRARY_PATH=/opt/lib
+            BASH_ENV=/opt/profile
+            PATH=/opt/bin
+            HOME=/
+            SECRET=(a=b) $c 'd'
+            EMPTY=
+            """;
+
+    @Test
+    void theVariablesOfTheCrontabDoNotApplyToTheProgramsThatRunAsRoot() {
+        JobSpec job = job(VARIABLES + "@daily www true", true);
+
+        assertThat(job.environment())
+                .doesNotContainKeys("LD_LIBRARY_PATH", "BASH_ENV", "PATH", "SECRET")
+                .containsEntry("HOME", "/var/www");
+        assertThat(job.command()).startsWith("setpriv").noneMatch(word -> word.contains("a=b"));
+    }
+
+    @Test
+    void theJobGetsTheVariablesOfTheCrontab() throws Exception {
+        String more = "SHELL=/bin/bash\nUID=4711\napp.mode=night\nCOORDINATOR_EPOCH=1\n";
+
+        assertThat(outputOf(job(VARIABLES + more + "@daily /usr/bin/env", false)))
+                .containsAll(VARIABLES.lines().toList())
+                .contains("UID=4711", "app.mode=night")
+                .noneMatch(line -> line.startsWith("COORD"));
+    }
+
+    @Test
+    void homeAndLognameDefaultToThoseOfTheAccount() throws Exception {
+        assertThat(outputOf(job("@daily env", false)))
+                .anyMatch(line -> line.startsWith("HOME=/"))
+                .anyMatch(line -> line.startsWith("LOGNAME="));
+    }
+
+    private static List<String> outputOf(JobSpec job) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(job.command()).redirectErrorStream(true);
+        builder.environment().keySet().retainAll(Set.of("PATH"));
+        builder.environment().putAll(job.environment());
+        Process process = builder.start();
+        List<String> lines = process.inputReader().lines().toList();
+        assertThat(process.waitFor()).as("%s", lines).isZero();
+        return lines;
+    }
+
+    private static JobSpec job(String text, boolean hasUserColumn) {
+        JobSpecs specs = new JobSpecs(
+                Member.of("cron/test", "a"),
+                Duration.ofHours(1),
+                false,
+                user -> new Account(user, "33", "33", "/var/www", true),
+                (name, line) -> {});
+        Crontab crontab = CrontabParser.parse(text, new Dialect(false, hasUserColumn, ZoneOffset.UTC));
+        return specs.of(crontab).values().iterator().next();
+    }
+}
