@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -32,9 +33,9 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
 
     /** Names the entries. Given names must be unique. */
     static Crontab of(List<CrontabEntry> entries, List<String> warningsOfLines) {
-        Map<String, Long> unnamedByAction = entries.stream()
+        Map<String, List<CrontabEntry>> unnamedByAction = entries.stream()
                 .filter(entry -> entry.givenName().isEmpty())
-                .collect(Collectors.groupingBy(CrontabEntry::action, Collectors.counting()));
+                .collect(Collectors.groupingBy(CrontabEntry::action));
         Set<String> given =
                 entries.stream().flatMap(entry -> entry.givenName().stream()).collect(Collectors.toSet());
         List<String> warnings = new ArrayList<>(warningsOfLines);
@@ -44,12 +45,14 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
                 jobs.put(entry.givenName().get(), entry);
                 continue;
             }
-            boolean isRepeated = unnamedByAction.getOrDefault(entry.action(), 0L) > 1;
+            List<CrontabEntry> alike = unnamedByAction.getOrDefault(entry.action(), List.of());
+            boolean isRepeated = alike.size() > 1;
             if (isRepeated) {
                 warnings.add("line " + entry.line() + ": another line has the same command, so this one becomes a new"
-                        + " job when its schedule changes. To prevent that, write '# name: NAME' above it");
+                        + " job when what tells them apart changes. To prevent that, write '# name: NAME' above it");
             }
-            String base = hint(entry.command()) + "-" + digest(isRepeated ? entry.content() : entry.action());
+            String base =
+                    hint(entry.command()) + "-" + digest(isRepeated ? identityAmong(alike, entry) : entry.action());
             String name = base;
             for (int copy = 2; jobs.containsKey(name) || given.contains(name); copy++) {
                 name = base + "-" + copy;
@@ -57,6 +60,23 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
             jobs.put(name, entry);
         }
         return new Crontab(Collections.unmodifiableMap(jobs), List.copyOf(warnings));
+    }
+
+    /**
+     * Tells an entry from others with the same action: by its schedule, and by those variables in which it differs from
+     * an entry that has the same schedule too.
+     */
+    private static String identityAmong(List<CrontabEntry> alike, CrontabEntry entry) {
+        List<CrontabEntry> twins = alike.stream()
+                .filter(other -> other.scheduleText().equals(entry.scheduleText()))
+                .toList();
+        Map<String, String> differing = new TreeMap<>(entry.variables());
+        differing
+                .entrySet()
+                .removeIf(variable -> twins.stream()
+                        .allMatch(twin ->
+                                variable.getValue().equals(twin.variables().get(variable.getKey()))));
+        return String.join("\0", entry.action(), entry.scheduleText(), differing.toString());
     }
 
     /** Digest by which hosts compare their files. Comments, line ends and the order of jobs don't change it. */

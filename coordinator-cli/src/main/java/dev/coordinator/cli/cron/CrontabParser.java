@@ -48,6 +48,7 @@ final class CrontabParser {
     private final Map<String, String> variables = new TreeMap<>();
     private final Map<String, Integer> linesOfNames = new HashMap<>();
     private Optional<String> nextName = Optional.empty();
+    private int lineOfNextName;
     private ZoneId zone;
     private int number;
 
@@ -77,11 +78,16 @@ final class CrontabParser {
         if (!errors.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", errors));
         }
+        parser.dropName("no job follows it");
         return Crontab.of(parser.entries, parser.warnings);
     }
 
     private void read(String line) {
-        if (line.isEmpty() || line.startsWith("#")) {
+        if (line.isEmpty()) {
+            dropName("a blank line follows it");
+            return;
+        }
+        if (line.startsWith("#")) {
             readComment(line);
             return;
         }
@@ -110,12 +116,22 @@ final class CrontabParser {
     private void readComment(String line) {
         Matcher comment = NAME_COMMENT.matcher(line);
         if (comment.matches()) {
+            dropName("another name follows it");
             nextName = Optional.of(JobDefinition.checkName(comment.group(1)));
+            lineOfNextName = number;
         } else if (line.matches("#\\h*(?i:name):.*")) {
+            dropName("another name follows it");
             warn("this comment names no job, because a name is one word");
         } else if (nextName.isPresent() && line.matches("#+\\h*(@\\w+|[*0-9]\\S*(\\h+\\S+){4})\\h+\\S.*")) {
             nextName = Optional.empty();
         }
+    }
+
+    /** A name that remains of a deleted job would give that job's record and pause to the next one. */
+    private void dropName(String reason) {
+        nextName.ifPresent(name ->
+                warnings.add("line " + lineOfNextName + ": the name '" + name + "' is not used, because " + reason));
+        nextName = Optional.empty();
     }
 
     private void readVariable(String name, String value) {

@@ -89,6 +89,30 @@ final class CrontabParserTest {
     }
 
     @Test
+    void linesWithOneCommandKeepTheirNamesWhenAVariableChanges() {
+        String lines = "@daily sync\nDB=a\n@hourly sync\nDB=b\n@hourly sync\n";
+
+        assertThat(parse("A=2\nB=1\n" + lines).jobs().keySet())
+                .containsExactlyElementsOf(parse("A=1\n" + lines).jobs().keySet());
+    }
+
+    @Test
+    void linesThatDifferOnlyInAVariableKeepTheirNamesInAnyOrder() {
+        assertThat(parse("DB=a\n@daily dump\nDB=b\n@daily dump").fingerprint())
+                .isEqualTo(parse("DB=b\n@daily dump\nDB=a\n@daily dump").fingerprint());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'/@daily cleanup', a blank line", "'# name: new/@daily cleanup', another name", "'', no job"})
+    void aLeftoverNameIsDroppedWithAWarning(String rest, String follower) {
+        Crontab crontab = parse("A=1\n# name: backup\n" + rest.replace('/', '\n'));
+
+        assertThat(crontab.jobs()).doesNotContainKey("backup");
+        assertThat(crontab.warnings())
+                .containsExactly("line 2: the name 'backup' is not used, because " + follower + " follows it");
+    }
+
+    @Test
     void theNameOfAJobThatBecameACommentDoesNotPassToTheNextJob() {
         assertThat(parse("# name: backup\n#0 3 * * * backup\n@daily cleanup").jobs())
                 .hasSize(1)
