@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "Each job has its own pool, PREFIX/NAME. A comment such as '# name: backup' above a line names its job. "
                     + "Without one, the name is derived from the command, so a changed command is a new job.",
             "",
-            "The file is read again when it changes. A file with an error changes nothing. The output of the jobs "
+            "The file is read again when it changes, and on HUP; on a terminal, HUP ends the command. A file with an error changes nothing. The output of the jobs "
                     + "goes to standard output, with their names. --spread is always on, and the label host defaults to the id.",
             "",
             "Examples:",
@@ -138,7 +138,7 @@ public final class CronCommand extends CliCommand {
                 repeatsInterrupted,
                 user -> Account.find(user, context.environmentVariable("PATH"), context.time()),
                 log::output);
-        CrontabFile file = new CrontabFile(path);
+        CrontabFile file = new CrontabFile(path, context.time());
         if (check) {
             return check(requireValid(() -> CrontabParser.parse(file.read(), dialect)), specs);
         }

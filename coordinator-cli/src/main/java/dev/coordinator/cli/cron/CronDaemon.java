@@ -31,6 +31,9 @@ final class CronDaemon {
     /** A version of the file that this host can run. */
     private record Loaded(Crontab crontab, Map<String, JobSpec> specs, Member member) {}
 
+    /** A version of the file that this host can't run. It is reported once, however often it is tried. */
+    private record Rejection(Optional<String> text, String reason) {}
+
     private final CommandContext context;
     private final RunLog log;
     private final CrontabFile file;
@@ -43,6 +46,7 @@ final class CronDaemon {
     private final Map<String, SupervisedJob> jobs = new HashMap<>();
 
     private Loaded current;
+    private Optional<Rejection> lastRejection = Optional.empty();
 
     /**
      * Reads the file for the first time.
@@ -113,15 +117,22 @@ final class CronDaemon {
 
     private void reload(Membership membership, boolean evenIfUnchanged) {
         Loaded before = current;
+        Optional<String> text = Optional.empty();
         try {
-            Optional<String> text = evenIfUnchanged ? Optional.of(file.read()) : file.readIfChanged();
+            text = evenIfUnchanged ? Optional.of(file.read()) : file.readIfChanged();
             if (text.isEmpty()) {
                 return;
             }
             current = load(text.get());
+            lastRejection = Optional.empty();
         } catch (IllegalArgumentException e) {
-            log.report(SanitizedText.of(file + ": " + e.getMessage()) + ". Nothing has changed: the "
-                    + count(before.specs().size()) + " of the last valid file will still run.");
+            file.retryLater(); // A user is also unknown while the directory service is down.
+            Optional<Rejection> rejection = Optional.of(new Rejection(text, String.valueOf(e.getMessage())));
+            if (evenIfUnchanged || !rejection.equals(lastRejection)) {
+                log.report(SanitizedText.of(file + ": " + e.getMessage()) + ". Nothing has changed: the "
+                        + count(before.specs().size()) + " of the last valid file will still run.");
+            }
+            lastRejection = rejection;
             return;
         }
         announce();

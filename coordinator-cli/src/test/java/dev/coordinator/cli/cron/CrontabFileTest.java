@@ -3,6 +3,7 @@ package dev.coordinator.cli.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +15,26 @@ final class CrontabFileTest {
     @TempDir
     private Path folder;
 
+    private final ManualTime time = new ManualTime();
+
+    @Test
+    void aRejectedFileIsTriedAgainWithoutAChange() throws IOException {
+        CrontabFile file = new CrontabFile(Files.writeString(folder.resolve("crontab"), "text"), time);
+        file.read();
+
+        file.retryLater();
+        assertThat(file.readIfChanged()).isEmpty();
+        time.advance(CrontabFile.RETRY_DELAY);
+
+        assertThat(file.readIfChanged()).contains("text");
+        time.advance(CrontabFile.RETRY_DELAY);
+        assertThat(file.readIfChanged()).isEmpty();
+    }
+
     @Test
     void aHalfWrittenFileIsNoChange() throws IOException {
         Path path = Files.writeString(folder.resolve("crontab"), "\uFEFFold");
-        CrontabFile file = new CrontabFile(path);
+        CrontabFile file = new CrontabFile(path, time);
         assertThat(file.read()).isEqualTo("old");
 
         Files.writeString(path, "");
@@ -32,7 +49,7 @@ final class CrontabFileTest {
     @Test
     void aMissingFileIsReportedOnce() throws IOException {
         Path path = Files.writeString(folder.resolve("crontab"), "old");
-        CrontabFile file = new CrontabFile(path);
+        CrontabFile file = new CrontabFile(path, time);
         file.read();
 
         Files.delete(path);
