@@ -1,15 +1,19 @@
 package dev.coordinator.cli.run;
 
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
@@ -20,8 +24,9 @@ import java.util.function.Consumer;
 final class ScheduledProgram {
 
     /**
-     * How long the primary of a removed job waits before it deletes the record. A host that still has the job then begins
-     * a new record, and its clock must have passed the last due time by then.
+     * How long the primary of a removed job waits before it deletes the record. Standbys that have removed the job too
+     * leave the pool in this time. A host that joins later with the job begins a new record, and its clock must have
+     * passed the last due time by then.
      */
     static final Duration REMOVAL_DELAY = Duration.ofSeconds(5);
 
@@ -59,7 +64,6 @@ final class ScheduledProgram {
     private volatile Optional<Version> wanted;
 
     private JobDefinition definition;
-    private boolean recordDeleted;
     private boolean hasLeft;
 
     ScheduledProgram(JobDefinition definition, ProcessSpec program, Consumer<String> reporter, Time time) {
@@ -78,9 +82,9 @@ final class ScheduledProgram {
         wanted = Optional.empty();
     }
 
-    /** Whether the job was removed, and its record is deleted or in the care of another primary. It stays true. */
+    /** Whether the job was removed, and its record is deleted or in the care of another host. It stays true. */
     boolean mayLeave(Membership membership) {
-        hasLeft = hasLeft || recordDeleted || (wanted.isEmpty() && hasOtherPrimary(membership));
+        hasLeft = hasLeft || (wanted.isEmpty() && hasOtherPrimary(membership));
         return hasLeft;
     }
 
@@ -156,7 +160,7 @@ final class ScheduledProgram {
         return OptionalInt.of(status);
     }
 
-    /** Without this, a removed job would be overdue for ever. */
+    /** The last host that has had the job deletes its record. Otherwise the job would be overdue for ever. */
     private void deleteRecord(Membership membership, Epoch epoch, Supervision term) {
         long start = time.nanoTime();
         while (time.since(start).compareTo(REMOVAL_DELAY) < 0) {
@@ -165,16 +169,44 @@ final class ScheduledProgram {
                 return;
             }
         }
-        settle(runner.remove(membership, epoch), term);
-        recordDeleted = !hasRecord(membership, epoch);
-        if (recordDeleted) {
-            reporter.accept("The job is no longer in the file, so its record was deleted.");
+        if (!refreshStatus(membership, epoch, term) || wanted.isPresent()) {
+            return;
         }
+        MemberStatus status = membership.status();
+        if (!status.nextInLine().isEmpty()) {
+            hasLeft = true;
+            reporter.accept("The job is no longer in the file, but "
+                    + SanitizedText.of(status.nextInLine().get(0)) + " still has it, and takes over its record.");
+        } else if (!status.paused()) { // A paused pool shows no standbys.
+            settle(runner.remove(membership, epoch), term);
+            hasLeft = !hasRecord(membership, epoch);
+            if (hasLeft) {
+                reporter.accept("The job is no longer in the file, so its record was deleted.");
+            }
+        }
+    }
+
+    /**
+     * Writes the record as it is, because the confirmation names the current standbys. The last check-in may be older
+     * than the change of the files. Returns whether the write was confirmed.
+     */
+    private boolean refreshStatus(Membership membership, Epoch epoch, Supervision term) {
+        try {
+            String record = membership.checkpoints(epoch).get(recordName()).orElse("");
+            CompletableFuture<Void> write = membership.writeCheckpointsAsync(epoch, Map.of(recordName(), record));
+            return term.awaitWrite(write) && !write.isCompletedExceptionally();
+        } catch (CheckpointException leaseEnded) {
+            return false;
+        }
+    }
+
+    private String recordName() {
+        return "job/" + definition.name();
     }
 
     private boolean hasRecord(Membership membership, Epoch epoch) {
         try {
-            return membership.checkpoints(epoch).get("job/" + definition.name()).isPresent();
+            return membership.checkpoints(epoch).get(recordName()).isPresent();
         } catch (CheckpointException leaseEnded) {
             return true;
         }

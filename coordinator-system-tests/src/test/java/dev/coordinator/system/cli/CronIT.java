@@ -84,6 +84,31 @@ final class CronIT {
     }
 
     @Test
+    void aJobKeepsItsRecordAndItsPauseUntilTheLastHostRemovesIt() throws Exception {
+        String text = "# name: kept\n0 0 0 29 2 * true\n";
+        Process first = cron("partial", "a", text);
+        awaitLog("partial", "a", "Job kept: The next run is due");
+        assertThat(cluster.run("jobs", "pause", "cron/partial/kept", "kept"))
+                .as(cluster.output())
+                .isZero();
+        Process second = cron("partial", "b", text);
+        awaitLog("partial", "b", "Job kept: Standby; a is primary");
+
+        Files.writeString(file("partial", "a"), "# No jobs.");
+
+        awaitLog("partial", "a", "b still has it");
+        awaitLog("partial", "b", "Job kept: Primary");
+        assertThat(cluster.run("pool", "cron/partial/kept")).isZero();
+        assertThat(cluster.output()).containsPattern("\nkept .*paused");
+
+        Files.writeString(file("partial", "b"), "# No jobs.");
+
+        awaitNoJobIn("cron/partial/kept");
+        first.destroy();
+        second.destroy();
+    }
+
+    @Test
     void hostsWithOtherFilesAndZonesAreReported() throws Exception {
         Process first = cron("differ", "a", "0 0 0 29 2 * true", "--time-zone=UTC");
         awaitLog("differ", "a", "The next run is due");
