@@ -62,6 +62,16 @@ class SetupTest {
     }
 
     @Test
+    void onATerminalTheStepsAreWrappedButTheirCommandsAreNot() {
+        Result result =
+                new CliRunner().withTerminal(50, false).run("setup", file("").toString(), "--node", "n1.example");
+
+        assertThat(result.out().lines())
+                .contains("     ssh -t n1.example sudo coordinator-server install n1.node")
+                .allMatch(line -> line.startsWith("     ") || line.length() <= 50);
+    }
+
+    @Test
     void eachMachineGetsOneFileThatOnlyItsOwnerCanRead() throws IOException {
         golden.check(0, setup(CLUSTER));
 

@@ -90,7 +90,7 @@ public final class SetupCommand extends CliCommand {
         List<Path> written = folder.write(before, after);
 
         boolean hasNewCertificates = uncertified.stream().anyMatch(before.nodes()::contains);
-        List<String> steps = SetupSteps.of(folder, before, after, hasNewCertificates);
+        List<String> steps = SetupSteps.of(folder, before, after, hasNewCertificates, context.layout());
         context.printResult(
                 new JsonObjectBuilder()
                         .with("clusterId", after.clusterId())

@@ -3,6 +3,8 @@ package dev.coordinator.cli.certs;
 import dev.coordinator.cli.certs.Inventory.CallerKind;
 import dev.coordinator.cli.certs.Inventory.InventoryCaller;
 import dev.coordinator.cli.certs.Inventory.InventoryNode;
+import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.ConnectionFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,18 +16,21 @@ final class SetupSteps {
     private final SetupFolder folder;
     private final Inventory before;
     private final Inventory after;
+    private final TextLayout layout;
     private final List<String> lines = new ArrayList<>();
     private int steps;
 
-    private SetupSteps(SetupFolder folder, Inventory before, Inventory after) {
+    private SetupSteps(SetupFolder folder, Inventory before, Inventory after, TextLayout layout) {
+        this.layout = layout;
         this.folder = folder;
         this.before = before;
         this.after = after;
     }
 
     /** @param hasNewCertificates whether nodes that exist have got new certificates */
-    static List<String> of(SetupFolder folder, Inventory before, Inventory after, boolean hasNewCertificates) {
-        SetupSteps next = new SetupSteps(folder, before, after);
+    static List<String> of(
+            SetupFolder folder, Inventory before, Inventory after, boolean hasNewCertificates, TextLayout layout) {
+        SetupSteps next = new SetupSteps(folder, before, after, layout);
         // First, because the later steps may need a token that the nodes don't know yet.
         next.install(hasNewCertificates);
         next.addNodes();
@@ -109,9 +114,10 @@ final class SetupSteps {
 
     private void step(String text) {
         lines.add("");
-        lines.add(++steps + ". " + text);
+        lines.addAll(layout.hanging(++steps + ". ", text, Style.PLAIN));
     }
 
+    /** Not wrapped, so that it can be copied. */
     private void command(String text) {
         lines.add("     " + text);
     }
