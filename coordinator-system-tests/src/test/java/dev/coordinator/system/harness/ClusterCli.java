@@ -31,6 +31,8 @@ public final class ClusterCli {
     private static final String SERVER =
             ClusterFixture.BIN.resolve("coordinator-server").toString();
 
+    private static final String CTRL_C = "\u0003";
+
     /** Exit status and output of a command. */
     public record Result(int status, String out, String err) {}
 
@@ -117,7 +119,7 @@ public final class ClusterCli {
     /** Runs a command that continues until Ctrl-C, which is typed once the terminal has shown this text. */
     public TerminalResult runUntil(String text, int columns, String... arguments)
             throws IOException, InterruptedException {
-        return runTyping(List.of(new Typed(text, "\u0003")), columns, arguments);
+        return runTyping(List.of(new Typed(text, CTRL_C)), columns, arguments);
     }
 
     public TerminalResult runTyping(List<Typed> turns, int columns, String... arguments)
@@ -166,7 +168,8 @@ public final class ClusterCli {
             }
             awaitOnScreen("the end of " + List.of(arguments), layout, () -> !process.isAlive());
         }
-        return new Result(process.exitValue(), Files.readString(layout), "");
+        // The terminal echoes Ctrl-C, with -echoctl as the character itself. That is no output of the command.
+        return new Result(process.exitValue(), Files.readString(layout).replace(CTRL_C, ""), "");
     }
 
     private static void awaitOnScreen(String what, Path screen, Callable<Boolean> condition) throws IOException {
@@ -188,7 +191,7 @@ public final class ClusterCli {
         return new String[] {
             InstalledTools.require("script").toString(),
             "-qec",
-            "stty rows 40 cols " + columns + "; exec " + quoted,
+            "stty -echoctl rows 40 cols " + columns + "; exec " + quoted,
             "/dev/null"
         };
     }
