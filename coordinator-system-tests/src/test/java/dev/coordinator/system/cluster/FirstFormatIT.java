@@ -269,9 +269,16 @@ final class FirstFormatIT {
         return response.body();
     }
 
-    /** Accepts new fields. Findings are not stored, and depend on the age of the data. */
+    /**
+     * Accepts new fields. Findings are not stored, and depend on the age of the data. The text of a change is for people,
+     * and is made from its other fields: it may have other words, but must not be missing.
+     */
     private static void compare(String place, JsonElement expected, JsonElement actual, List<String> differences) {
         if (place.endsWith(".findings")) {
+            return;
+        }
+        if (place.matches(".*\\.(lastChange|changes\\[\\d+])\\.text")
+                && !actual.getAsString().isBlank()) {
             return;
         }
         if (expected instanceof JsonObject object && actual instanceof JsonObject present) {
