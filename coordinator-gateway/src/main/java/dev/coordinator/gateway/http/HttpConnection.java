@@ -4,7 +4,6 @@ import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
-import dev.coordinator.gateway.http.HttpExchange.PollingInstance;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.http.RequestDispatcher.Client;
 import dev.coordinator.time.Time;
@@ -32,7 +31,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Date;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +54,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private @Nullable HttpExchange current;
 
     private @Nullable Client client;
-    private Optional<PollingInstance> quietPoll = Optional.empty();
     private boolean isCounted;
     private boolean isStreaming;
     private volatile boolean draining;
@@ -115,7 +112,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             reject(e.httpError());
             return;
         }
-        HttpExchange httpExchange = new HttpExchange(this, channel.eventLoop(), request, time);
+        HttpExchange httpExchange = new HttpExchange(this, channel.eventLoop(), request);
         current = httpExchange;
         requestDispatcher.dispatch(request, httpExchange, client());
     }
@@ -297,16 +294,5 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .set(HttpHeaderNames.DATE, date());
         gatewayResponse.headers().forEach(response.headers()::set);
         return response;
-    }
-
-    void setQuietPoll(PollingInstance instance) {
-        quietPoll = Optional.of(instance);
-    }
-
-    /** Returns the instance of the previous request, once, if that was a long poll in which nothing happened. */
-    Optional<PollingInstance> takeQuietPoll() {
-        Optional<PollingInstance> previous = quietPoll;
-        quietPoll = Optional.empty();
-        return previous;
     }
 }

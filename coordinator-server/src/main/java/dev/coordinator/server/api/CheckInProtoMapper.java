@@ -6,7 +6,6 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
-import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWriteResult;
 import dev.coordinator.v1.Checkpoints;
@@ -109,15 +108,8 @@ final class CheckInProtoMapper {
             this.random = random;
         }
 
-        /**
-         * Guarantee 6 allows 1.1 intervals from sending one renewal until the next is committed. Both may wait for their
-         * commit, so the longest delays are cut by these two waits.
-         */
         long delayMillis(NextCheckIn next) {
-            long delay = next.delayMillis(this::draw);
-            return next.exact() || next.millis() < Urgency.ROUTINE_INTERVAL.toMillis()
-                    ? delay
-                    : Math.min(delay, next.delayMillis(() -> 1) - 2 * Urgency.LONGEST_WAIT.toMillis());
+            return next.delayMillis(this::draw);
         }
 
         private synchronized double draw() {

@@ -79,7 +79,7 @@ public final class PeerStatusTracker {
 
     /**
      * Requests the status of the other nodes if it is due, and compares their logs with this node's; to be called
-     * at least once a second.
+     * several times a second.
      */
     public void tick() {
         requestIfOlderThan(INTERVAL_NANOS);

@@ -1,7 +1,6 @@
 package dev.coordinator.server.membership;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.server.cluster.Pace;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -19,16 +18,12 @@ import java.util.stream.Stream;
  * to do better. A stalled node serves no clients. If it leads, it hands over; if that fails, it stops. The comparison
  * with the others keeps a cause that affects all nodes from moving the leader or stopping any node.
  *
- * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes. A rest between two
- * checks may hide a pause too. So it counts only for work that proves slow afterwards.
+ * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes.
  */
 public final class ProgressRule {
 
     /** Interval of the calls of {@link #check}. */
-    public static final Duration PERIOD = Pace.ALERT_PERIOD;
-
-    /** The same while the node rests. It must not rest while work {@linkplain #isWaiting lasts}. */
-    public static final Duration RESTING_PERIOD = Duration.ofMillis(500);
+    public static final Duration PERIOD = Duration.ofMillis(100);
 
     private static final Duration MIN_LIMIT = Duration.ofSeconds(2);
 
@@ -68,7 +63,6 @@ public final class ProgressRule {
      * What a node observes at one check.
      *
      * @param elapsedNanos since the last check, by the clock
-     * @param hasRested whether the node planned to wait longer than {@link #PERIOD}
      * @param collectingNanos how much of that was garbage collection in a full heap
      * @param work by cause, a number for the work in progress; the same number again means that it has not ended
      * @param leading also while a hand-over is in progress
@@ -77,7 +71,6 @@ public final class ProgressRule {
      */
     public record ProgressSample(
             long elapsedNanos,
-            boolean hasRested,
             long collectingNanos,
             Map<StallCause, Long> work,
             boolean leading,
@@ -113,14 +106,10 @@ public final class ProgressRule {
 
     /** Takes the next observation, and decides. */
     public ProgressVerdict check(ProgressSample seen) {
-        long rested = seen.hasRested()
-                ? Math.max(0, Math.min(seen.elapsedNanos(), RESTING_PERIOD.toNanos()) - PERIOD.toNanos())
-                : 0;
-        long watched = Math.min(seen.elapsedNanos() - rested, 2 * PERIOD.toNanos() + seen.collectingNanos());
-        long elapsed = rested + watched;
+        long elapsed = Math.min(seen.elapsedNanos(), 2 * PERIOD.toNanos() + seen.collectingNanos());
         meters.forEach((cause, meter) -> {
             Long work = seen.work().get(cause);
-            meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), watched, rested);
+            meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), elapsed);
         });
         List<NodeInfo> healthy =
                 promptFor(stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos, seen);
@@ -213,11 +202,6 @@ public final class ProgressRule {
     /** Why this node is stalled; empty if it is not. */
     public Optional<StallCause> stalledBy() {
         return stalledBy;
-    }
-
-    /** Whether some work has lasted from the previous check to the last one, or was slow lately. */
-    public boolean isWaiting() {
-        return meters.values().stream().anyMatch(meter -> meter.waitNanos() > 0 || meter.totalNanos() > 0);
     }
 
     /** Whether the next checks need reports of the peers. */

@@ -23,11 +23,6 @@ final class ApplyBacklog {
         current = samples == TOLERATED_SAMPLES ? targetIndex : WorkMarker.IDLE;
     }
 
-    /** Whether entries that were committed at the previous sample are still not applied. */
-    boolean isBehind() {
-        return samples > 1;
-    }
-
     /** Number of the work in progress, as of a {@link WorkMarker}. */
     long current() {
         return current;

@@ -121,11 +121,6 @@ sealed interface LeaderRoute {
             return oldestBatchChecks % OVERDUE_CHECKS == 0;
         }
 
-        /** Whether the oldest batch was here at the last two checks. */
-        boolean isOldestLate() {
-            return oldestBatchChecks > 1;
-        }
-
         /** @throws IllegalStateException if the log has lost the callback of an earlier batch; this node must stop */
         void applied(InFlightBatch batch) {
             if (oldestBatchChecks >= OVERDUE_CHECKS && !isOldest(batch)) {

@@ -13,7 +13,6 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
-import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
@@ -61,11 +60,11 @@ final class HttpLongPollTest {
     @Test
     void onlyALongWaitLetsACheckInShareACommit() throws Exception {
         http.post("/v1/pools/one/instances/a:checkIn" + WAIT);
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
+        assertThat(node.log.wasUrgent).isFalse();
         http.post("/v1/pools/two/instances/a:checkIn?wait=1s");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
+        assertThat(node.log.wasUrgent).isTrue();
         http.post("/v1/pools/three/instances/a:checkIn");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
+        assertThat(node.log.wasUrgent).isTrue();
     }
 
     @Test
@@ -75,21 +74,6 @@ final class HttpLongPollTest {
 
         assertThat(text(response, "role")).isEqualTo("ROLE_STANDBY");
         assertThat(number(response, "nextCheckInMs")).isLessThanOrEqualTo(33_000 - 200);
-    }
-
-    @Test
-    @FullTier("waits for a timer of Netty's event loop")
-    void onlyTheCheckInAfterAQuietLongPollOfTheSameInstanceIsRoutine() throws Exception {
-        http.post(B + "?wait=10ms");
-        http.post("/v1/pools/other/instances/b:checkIn" + WAIT);
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
-
-        http.post(B + "?wait=10ms");
-        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.routine(new PoolName("orders")));
-
-        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
     }
 
     @Test
@@ -128,10 +112,10 @@ final class HttpLongPollTest {
         waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         http.post(B + WAIT);
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
+        assertThat(node.log.wasUrgent).isTrue();
 
         http.post(B + WAIT, "{\"holdingEpoch\": \"0\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
+        assertThat(node.log.wasUrgent).isFalse();
     }
 
     @Test
@@ -155,7 +139,7 @@ final class HttpLongPollTest {
         assertThat(called.has("primary")).isFalse();
         assertThat(number(called, "nextCheckInMs")).isEqualTo(50);
         http.post(B + "?wait=5s", "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
+        assertThat(node.log.wasUrgent).isTrue();
     }
 
     @Test
