@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.run.SupervisedJob.JobSpec;
 import dev.coordinator.client.Member;
+import dev.coordinator.testing.FullTier;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The variables of a job, and of the programs that start it. */
+@FullTier("starts shells")
 final class JobSpecsTest {
 
     private static final String VARIABLES = """
