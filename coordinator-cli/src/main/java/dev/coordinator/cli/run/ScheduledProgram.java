@@ -192,21 +192,19 @@ final class ScheduledProgram {
      */
     private boolean refreshStatus(Membership membership, Epoch epoch, Supervision term) {
         try {
-            String record = membership.checkpoints(epoch).get(recordName()).orElse("");
-            CompletableFuture<Void> write = membership.writeCheckpointsAsync(epoch, Map.of(recordName(), record));
+            String record =
+                    membership.checkpoints(epoch).get(definition.checkpoint()).orElse("");
+            CompletableFuture<Void> write =
+                    membership.writeCheckpointsAsync(epoch, Map.of(definition.checkpoint(), record));
             return term.awaitWrite(write) && !write.isCompletedExceptionally();
         } catch (CheckpointException leaseEnded) {
             return false;
         }
     }
 
-    private String recordName() {
-        return "job/" + definition.name();
-    }
-
     private boolean hasRecord(Membership membership, Epoch epoch) {
         try {
-            return membership.checkpoints(epoch).get(recordName()).isPresent();
+            return membership.checkpoints(epoch).get(definition.checkpoint()).isPresent();
         } catch (CheckpointException leaseEnded) {
             return true;
         }

@@ -39,7 +39,8 @@ public record JobDefinition(
         return name;
     }
 
-    String checkpoint() {
+    /** Name of the checkpoint that holds the job's record. */
+    public String checkpoint() {
         return RECORD + name;
     }
 }
