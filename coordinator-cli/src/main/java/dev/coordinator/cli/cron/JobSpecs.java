@@ -44,8 +44,11 @@ record JobSpecs(
     private static final Pattern RESERVED = Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|CHECKPOINT)");
 
     /**
-     * Last step before the job's shell, as the job's user. It sets the crontab's variables; {@code env} sets those that
-     * bash can't, such as UID. Users such as nobody have no home directory, but a HOME that the crontab sets must exist.
+     * Script that runs as the job's user and starts the job's shell. It exports the crontab's variables. Bash can't export
+     * some of them, such as UID, so the script passes these to {@code env}.
+     *
+     * <p>The job starts in its home directory. If the crontab sets HOME, that directory must exist. Otherwise a job
+     * without a home directory, such as one of the account {@code nobody}, starts in {@code /}.
      */
     private static final String START_SHELL = """
             [[ $HOME ]] || { unset HOME; export HOME=~; }

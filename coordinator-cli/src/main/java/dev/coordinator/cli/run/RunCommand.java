@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "coordctl run --pool=POOL --id=INSTANCE [OPTION]... -- COMMAND...",
         description = {
             "Run a program only while this instance is primary.",
-            "The program and its whole process group are stopped before the local lease ends, even if no "
+            "The program and all processes of its session are stopped before the local lease ends, even if no "
                     + "node responds, or if coordctl itself is killed or suspended.",
         },
         footer = {
@@ -57,7 +57,7 @@ import picocli.CommandLine.Parameters;
                     + "longer primary, coordctl continues as a standby. TERM, INT, QUIT and the signal of "
                     + "--stop-signal stop both; HUP, USR1 and USR2 are passed to the program.",
             "",
-            "Effects outside of the process group outlive the program, for example an IP address added "
+            "Effects outside of the session's processes outlive the program, for example an IP address added "
                     + "to the host, or jobs started by cron. Use only resources that end with the program's "
                     + "processes.",
             "",
