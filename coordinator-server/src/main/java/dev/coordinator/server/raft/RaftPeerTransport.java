@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.annotations.VisibleForTesting;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.NodeInfo;
@@ -146,6 +147,14 @@ final class RaftPeerTransport implements PeerTransport {
         for (Endpoint to : closed ? List.<Endpoint>of() : peerAddressResolver.endpointsExcept(self)) {
             sendOneWay(to, request);
         }
+    }
+
+    @VisibleForTesting
+    boolean isConnectedTo(NodeId node) {
+        return peerAddressResolver
+                .endpointOf(node)
+                .filter(client::checkConnection)
+                .isPresent();
     }
 
     private void sendOneWay(Endpoint to, PeerRpcRequest message) {

@@ -190,19 +190,18 @@ final class RaftPeerTransportTest {
     }
 
     @Test
-    void broadcastConnectsToAnUnconnectedNode() {
+    void broadcastToAnUnconnectedNodeIsLostButConnectsForTheNextOne() {
         CompletableFuture<String> received = new CompletableFuture<>();
         b.serve((request, response) -> {
             response.send(request);
             received.complete(new String(request, StandardCharsets.UTF_8));
         });
 
-        await().until(() -> {
-            a.broadcast("news".getBytes(StandardCharsets.UTF_8));
-            return received.isDone();
-        });
+        a.broadcast("lost".getBytes(StandardCharsets.UTF_8));
+        await("the connection").until(() -> a.isConnectedTo(B));
+        a.broadcast("news".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(received.join()).isEqualTo("news");
+        assertThat(received).succeedsWithin(PATIENCE).isEqualTo("news");
     }
 
     private RaftPeerTransport newTransport(String clusterId, NodeId self) {
