@@ -122,9 +122,30 @@ final class CrontabParser {
         } else if (line.matches("#\\h*(?i:name):.*")) {
             dropName("another name follows it");
             warn("this comment names no job, because a name is one word");
-        } else if (nextName.isPresent() && line.matches("#+\\h*(@\\w+|[*0-9]\\S*(\\h+\\S+){4})\\h+\\S.*")) {
-            nextName = Optional.empty();
+        } else if (nextName.isPresent() && isJob(line.replaceFirst("^[#\\h]+-?", ""))) {
+            dropName("a job in a comment follows it");
         }
+    }
+
+    /** Whether the text begins with a valid schedule. Prose may begin with a date or an {@code @} too. */
+    private boolean isJob(String text) {
+        int fields = scheduleFieldsOf(text);
+        List<String> words = Splitter.on(BLANKS).limit(fields + 1).splitToList(text);
+        if (words.size() <= fields) {
+            return false;
+        }
+        try {
+            CronLine.parse(String.join(" ", words.subList(0, fields)), zone);
+            return true;
+        } catch (CronLine.NeverDueException validButSkipped) {
+            return true;
+        } catch (IllegalArgumentException prose) {
+            return false;
+        }
+    }
+
+    private int scheduleFieldsOf(String line) {
+        return line.startsWith("@") ? 1 : dialect.hasSeconds() ? 6 : 5;
     }
 
     /** A name that remains of a deleted job would give that job's record and pause to the next one. */
@@ -166,7 +187,7 @@ final class CrontabParser {
 
     private void readJob(String line, Optional<String> name) {
         require(!line.startsWith("export "), "write a variable as NAME=VALUE, without 'export'");
-        int fields = line.startsWith("@") ? 1 : dialect.hasSeconds() ? 6 : 5;
+        int fields = scheduleFieldsOf(line);
         int columns = fields + (dialect.hasUserColumn() ? 2 : 1);
         List<String> words = Splitter.on(BLANKS).limit(columns).splitToList(line);
         require(

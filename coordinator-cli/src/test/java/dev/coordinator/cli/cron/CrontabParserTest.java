@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CrontabParserTest {
 
@@ -112,11 +113,30 @@ final class CrontabParserTest {
                 .containsExactly("line 2: the name 'backup' is not used, because " + follower + " follows it");
     }
 
-    @Test
-    void theNameOfAJobThatBecameACommentDoesNotPassToTheNextJob() {
-        assertThat(parse("# name: backup\n#0 3 * * * backup\n@daily cleanup").jobs())
-                .hasSize(1)
-                .doesNotContainKey("backup");
+    @ParameterizedTest
+    @ValueSource(strings = {"#0 3 * * * backup", "## @daily backup", "# # -0 3 * * mon backup", "# @reboot backup"})
+    void theNameOfAJobThatBecameACommentDoesNotPassToTheNextJob(String comment) {
+        Crontab crontab = parse("# name: backup\n" + comment + "\n@daily cleanup");
+
+        assertThat(crontab.jobs()).hasSize(1).doesNotContainKey("backup");
+        assertThat(crontab.warnings())
+                .containsExactly("line 1: the name 'backup' is not used, because a job in a comment follows it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# @billing owns this",
+                "# 2026-12-01 moved to the night for billing",
+                "# * runs after the export has ended",
+                "# m h dom mon dow command",
+                "#"
+            })
+    void aNameIsKeptAcrossProse(String comment) {
+        Crontab crontab = parse("# name: backup\n" + comment + "\n@daily backup");
+
+        assertThat(crontab.jobs()).containsOnlyKeys("backup");
+        assertThat(crontab.warnings()).isEmpty();
     }
 
     @Test
