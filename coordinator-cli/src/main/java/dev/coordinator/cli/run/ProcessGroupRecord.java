@@ -43,7 +43,8 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
             Set.of("tini", "docker-init", "podman-init", "dumb-init", "catatonit");
 
     /** A process, read from {@code /proc/PID/stat}. */
-    private record ProcessStat(long process, String state, long parent, long group, long session, long started) {
+    private record ProcessStat(
+            long process, String state, long parent, long group, long session, long threads, long started) {
 
         static Optional<ProcessStat> of(long process) {
             try {
@@ -56,15 +57,19 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                         Long.parseLong(fields[1]),
                         Long.parseLong(fields[2]),
                         Long.parseLong(fields[3]),
+                        Long.parseLong(fields[17]),
                         Long.parseLong(fields[19])));
             } catch (IOException ended) {
                 return Optional.empty();
             }
         }
 
-        /** Whether the process lives. One that has exited stays in the list until its parent has read its status. */
+        /**
+         * Whether the process lives. One that has exited stays in the list as a zombie, until its parent has read its
+         * status. So does one whose main thread has exited, although its other threads still work.
+         */
         boolean isAlive() {
-            return !state.equals("Z") && !state.equals("X");
+            return threads > 1 || (!state.equals("Z") && !state.equals("X"));
         }
     }
 

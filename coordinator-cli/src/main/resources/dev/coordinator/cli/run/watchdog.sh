@@ -28,6 +28,11 @@ now() {
   now=$((uptime + ahead))
 }
 
+# A process whose main thread has exited is shown as a zombie, but its other threads still work.
+has_exited() { # FIELD... of /proc/PID/stat after the name: the first is the state, the 18th the number of threads
+  [[ $1 == [ZX] ]] && ((${18:-1} <= 1))
+}
+
 # Looks for processes of the session among these. Sets `members` to their files, `others` to their process groups except the first,
 # and `live` to whether one of them is no zombie. A command such as `timeout` creates a process group, but stays in the session.
 scan() { # /proc/PID/stat...
@@ -41,7 +46,7 @@ scan() { # /proc/PID/stat...
     set -- ${stat##*) }
     [[ ${4:-} == "$group" ]] || continue
     members+=("$entry")
-    [[ $1 == [ZX] ]] || live=1
+    has_exited "$@" || live=1
     [[ $3 == "$group" || $others == *" $3 "* ]] || others+="$3 "
   done
 }
@@ -70,7 +75,8 @@ lives() {
 first_runs() {
   local stat=''
   { IFS= read -r -d '' stat <"/proc/$group/stat"; } 2>/dev/null
-  if [[ -n $stat ]]; then [[ ${stat##*) } != [ZX]* ]]; else kill -s 0 "$group" 2>/dev/null; fi
+  # shellcheck disable=SC2086 # A list of fields on purpose.
+  if [[ -n $stat ]]; then ! has_exited ${stat##*) }; else kill -s 0 "$group" 2>/dev/null; fi
 }
 
 stop() { # SIGNAL KILL

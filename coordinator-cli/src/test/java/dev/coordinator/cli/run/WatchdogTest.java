@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,6 +171,32 @@ class WatchdogTest {
         assertThat(process.finish()).isFalse();
         assertThat(process.wasCutOff()).isFalse();
         assertThat(process.exitStatus()).isEqualTo(3);
+    }
+
+    @Test
+    void aProcessWhoseMainThreadHasExitedIsKilled() throws Exception {
+        InstalledTools.require("python3");
+        Path worker = Files.writeString(directory.resolve("worker.py"), """
+                import ctypes, signal, threading, time
+                signal.signal(signal.SIGTERM, signal.SIG_IGN)
+                threading.Thread(target=time.sleep, args=(600,)).start()
+                ctypes.CDLL(None).pthread_exit(None)
+                """);
+        String untilZombie = "until grep -q ') Z ' /proc/$!/stat; do sleep 0.01; done";
+        WatchedProcess process = start(inOwnGroup("exec python3 '" + worker + "'") + untilZombie, LONG);
+        long child = awaitChild();
+        awaitEnd(process);
+        assertThat(threadsOf(child)).isEqualTo(2);
+        assertThat(ProcessGroupRecord.read(lock).orElseThrow().liveProcesses()).containsExactly(child);
+
+        process.finish();
+
+        assertThat(threadsOf(child)).isLessThan(2);
+    }
+
+    private static int threadsOf(long process) {
+        String[] threads = Path.of("/proc/" + process + "/task").toFile().list();
+        return threads == null ? 0 : threads.length;
     }
 
     /** Starts a script in a process group of its own, as {@code timeout} does. */
