@@ -65,6 +65,7 @@ final class ScheduledProgram {
 
     private JobDefinition definition;
     private boolean hasLeft;
+    private boolean hasReportedPause;
 
     ScheduledProgram(JobDefinition definition, ProcessSpec program, Consumer<String> reporter, Time time) {
         this.reporter = reporter;
@@ -169,7 +170,7 @@ final class ScheduledProgram {
                 return;
             }
         }
-        if (!refreshStatus(membership, epoch, term) || wanted.isPresent()) {
+        if (isPoolPaused(membership) || !refreshStatus(membership, epoch, term) || wanted.isPresent()) {
             return;
         }
         MemberStatus status = membership.status();
@@ -177,13 +178,23 @@ final class ScheduledProgram {
             hasLeft = true;
             reporter.accept("The job is no longer in the file, but "
                     + SanitizedText.of(status.nextInLine().get(0)) + " still has it, and takes over its record.");
-        } else if (!status.paused()) { // A paused pool shows no standbys.
+        } else if (!isPoolPaused(membership)) {
             settle(runner.remove(membership, epoch), term);
             hasLeft = !hasRecord(membership, epoch);
             if (hasLeft) {
                 reporter.accept("The job is no longer in the file, so its record was deleted.");
             }
         }
+    }
+
+    /** A paused pool shows no standbys, so its primary can't tell whether another host still has the job. */
+    private boolean isPoolPaused(Membership membership) {
+        boolean isPaused = membership.status().paused();
+        if (isPaused && !hasReportedPause) {
+            reporter.accept("The job is no longer in the file. Its record stays until its pool is resumed.");
+        }
+        hasReportedPause = isPaused;
+        return isPaused;
     }
 
     /**

@@ -109,6 +109,24 @@ final class CronIT {
     }
 
     @Test
+    void aRemovedJobKeepsItsRecordWhileItsPoolIsPaused() throws Exception {
+        Process cron = cron("paused", "a", "# name: held\n0 0 0 29 2 * true\n");
+        awaitLog("paused", "a", "Job held: The next run is due");
+        assertThat(cluster.run("pause", "cron/paused/held"))
+                .as(cluster.output())
+                .isZero();
+
+        Files.writeString(file("paused", "a"), "# No jobs.");
+
+        awaitLog("paused", "a", "Its record stays until its pool is resumed");
+        assertThat(cluster.run("resume", "cron/paused/held"))
+                .as(cluster.output())
+                .isZero();
+        awaitNoJobIn("cron/paused/held");
+        cron.destroy();
+    }
+
+    @Test
     void hostsWithOtherFilesAndZonesAreReported() throws Exception {
         Process first = cron("differ", "a", "0 0 0 29 2 * true", "--time-zone=UTC");
         awaitLog("differ", "a", "The next run is due");
