@@ -37,6 +37,13 @@ final class TutorialIT {
     /** Bash reports a killed background process during whichever command comes next. */
     private static final Pattern KILLED = Pattern.compile("(?m)^bash:(?: line \\d+:)? +\\d+ Killed .*\\n");
 
+    /**
+     * The page's short lease is for the crash. With it, a pause of two seconds makes the target of the switchover stale,
+     * and the node rightly chooses another instance.
+     */
+    private static final String LONG_LEASE =
+            "coordctl pool set billing --check-in-interval 30s --lease-ttl 2m >/dev/null\n";
+
     private static final String OMITTED_LINES = "…";
 
     @TempDir
@@ -56,6 +63,9 @@ final class TutorialIT {
         try {
             for (Step step : steps) {
                 String commands = step.commands().replace("coordinator-server dev", node);
+                if (commands.startsWith("coordctl switchover")) {
+                    assertThat(type(shell, LONG_LEASE)).isEmpty();
+                }
                 if (step.repeated()) {
                     await(commands).pollInSameThread().untilAsserted(() -> assertShown(step, type(shell, commands)));
                 } else {
