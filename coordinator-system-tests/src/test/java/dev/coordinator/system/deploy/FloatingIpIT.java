@@ -180,9 +180,7 @@ final class FloatingIpIT {
     private ProcessHandle join(NetworkNamespace host, String name, String program) throws Exception {
         String command = Files.readString(ROOT.resolve("docs/guide/floating-ip.md"))
                 .split("<!-- FloatingIpIT.java: command -->\n```sh\n", 2)[1]
-                .split("\n", 2)[0]
-                // The script gives the address up if it finds coordctl suspended, even for a moment.
-                .replace(" -- ", " --restart on-failure -- ");
+                .split("\n", 2)[0];
         Path script = Files.writeString(
                 folder.resolve(name + ".sh"), """
                 echo $$
