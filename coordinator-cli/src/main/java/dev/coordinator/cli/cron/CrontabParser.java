@@ -127,7 +127,7 @@ final class CrontabParser {
         }
     }
 
-    /** Whether the text begins with a valid schedule. Prose may begin with a date or an {@code @} too. */
+    /** Whether the text begins with a schedule. Prose may begin with a date or an {@code @} too. */
     private boolean isJob(String text) {
         int fields = scheduleFieldsOf(text);
         List<String> words = Splitter.on(BLANKS).limit(fields + 1).splitToList(text);
@@ -139,8 +139,9 @@ final class CrontabParser {
             return true;
         } catch (CronLine.NeverDueException validButSkipped) {
             return true;
-        } catch (IllegalArgumentException prose) {
-            return false;
+        } catch (IllegalArgumentException invalid) {
+            // People turn the very line into a comment that was rejected.
+            return fields > 1 && words.subList(0, 3).stream().allMatch(word -> word.matches("[-,/*?~0-9]+"));
         }
     }
 

@@ -114,7 +114,15 @@ final class CrontabParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#0 3 * * * backup", "## @daily backup", "# # -0 3 * * mon backup", "# @reboot backup"})
+    @ValueSource(
+            strings = {
+                "#0 3 * * * backup",
+                "## @daily backup",
+                "# # -0 3 * * mon backup",
+                "# @reboot backup",
+                "#0~30 3 * * * backup",
+                "#0 24 * * * backup"
+            })
     void theNameOfAJobThatBecameACommentDoesNotPassToTheNextJob(String comment) {
         Crontab crontab = parse("# name: backup\n" + comment + "\n@daily cleanup");
 

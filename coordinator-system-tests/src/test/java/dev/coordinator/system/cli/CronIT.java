@@ -110,6 +110,7 @@ final class CronIT {
 
     @Test
     void aRemovedJobKeepsItsRecordWhileItsPoolIsPaused() throws Exception {
+        cluster.pool("cron/paused/held", "1s", "2m");
         Process cron = cron("paused", "a", "# name: held\n0 0 0 29 2 * true\n");
         awaitLog("paused", "a", "Job held: The next run is due");
         assertThat(cluster.run("pause", "cron/paused/held"))
