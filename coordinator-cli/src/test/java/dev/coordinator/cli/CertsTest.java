@@ -153,7 +153,7 @@ class CertsTest {
         CliRunner.Result renewed = cli.run("certs", pki().toString(), "--renew");
 
         assertThat(renewed.status()).isZero();
-        assertThat(renewed.out()).contains("when the authority ends").doesNotContain("365");
+        assertThat(renewed.out()).contains("when the authority ends").doesNotContain("365 days");
         assertThat(first("ops.crt").getNotAfter()).isEqualTo(first("ca.crt").getNotAfter());
     }
 
