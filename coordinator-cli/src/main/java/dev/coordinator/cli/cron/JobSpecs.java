@@ -47,8 +47,8 @@ record JobSpecs(
      * Script that runs as the job's user and starts the job's shell. It exports the crontab's variables. Bash can't export
      * some of them, such as UID, so the script passes these to {@code env}.
      *
-     * <p>The job starts in its home directory. If the crontab sets HOME, that directory must exist. Otherwise a job
-     * without a home directory, such as one of the account {@code nobody}, starts in {@code /}.
+     * <p>The job starts in its home directory. If the crontab sets HOME, that directory must exist. Some accounts
+     * have no home directory, and their jobs start in {@code /}.
      */
     private static final String START_SHELL = """
             [[ $HOME ]] || { unset HOME; export HOME=~; }
