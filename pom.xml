@@ -112,7 +112,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|membership|model|mutants|peers|scale|screenshots|site|soak|upgrade</long.names>
+    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
@@ -121,14 +121,16 @@
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
+    <long.leader-loss>${test.jit}</long.leader-loss>
     <long.membership>${test.jit}</long.membership>
     <long.model>${test.jit}</long.model>
     <long.mutants>${test.jit}</long.mutants>
     <long.peers>-XX:+TieredCompilation</long.peers>
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
-    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.site>
+    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.site>
     <long.soak>-XX:+UseParallelGC</long.soak>
+    <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>
     <long.upgrade>${test.jit}</long.upgrade>
 
     <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with 1.0.0. -->

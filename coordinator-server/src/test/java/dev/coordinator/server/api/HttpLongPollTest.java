@@ -13,9 +13,11 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;
@@ -60,11 +62,11 @@ final class HttpLongPollTest {
     @Test
     void onlyALongWaitLetsACheckInShareACommit() throws Exception {
         http.post("/v1/pools/one/instances/a:checkIn" + WAIT);
-        assertThat(node.log.wasUrgent).isFalse();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
         http.post("/v1/pools/two/instances/a:checkIn?wait=1s");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
         http.post("/v1/pools/three/instances/a:checkIn");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
     }
 
     @Test
@@ -74,6 +76,26 @@ final class HttpLongPollTest {
 
         assertThat(text(response, "role")).isEqualTo("ROLE_STANDBY");
         assertThat(number(response, "nextCheckInMs")).isLessThanOrEqualTo(33_000 - 200);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void onlyTheCheckInAfterAQuietLongPollOfTheSameInstanceIsRoutine() throws Exception {
+        http.post(B + "?wait=10ms");
+        http.post("/v1/pools/other/instances/b:checkIn" + WAIT);
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
+
+        http.post(B + "?wait=10ms");
+        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.routine(new PoolName("orders")));
+
+        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
+
+        http.post(B + "?wait=10ms");
+        node.time.advance(Duration.ofMillis(1_001));
+        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
+        assertThat(node.log.lastUrgency).as("after a gap").isEqualTo(Urgency.SOON);
     }
 
     @Test
@@ -112,10 +134,10 @@ final class HttpLongPollTest {
         waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         http.post(B + WAIT);
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
 
         http.post(B + WAIT, "{\"holdingEpoch\": \"0\"}");
-        assertThat(node.log.wasUrgent).isFalse();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
     }
 
     @Test
@@ -139,7 +161,7 @@ final class HttpLongPollTest {
         assertThat(called.has("primary")).isFalse();
         assertThat(number(called, "nextCheckInMs")).isEqualTo(50);
         http.post(B + "?wait=5s", "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
     }
 
     @Test
