@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <i>alert</i>, and runs its checks ten times a second, or it <i>rests</i>, and runs them once or twice a second. An
  * event that the checks must follow, such as a change of leader, calls {@link #alert}.
  *
- * <p>Checks run at multiples of their period, so that the threads of a node wake together. Thread-safe; no method
- * blocks.
+ * <p>Checks run at fixed times of the wall clock, so that the threads of a node wake together. Routine renewals are
+ * committed at each half second of that clock, and the checks of a resting node follow a tenth of a second later. So
+ * they see a write that hangs as soon as those of an alert node would. Thread-safe; no method blocks.
  */
 public final class Pace {
 
@@ -28,6 +29,9 @@ public final class Pace {
 
     /** How long a node stays alert after an event: longer than an election, and than the handover of a stalled node. */
     public static final Duration ALERT_TIME = Duration.ofSeconds(5);
+
+    /** A timer may fire just before its time on the wall clock. That time is then not used a second time. */
+    private static final Duration LEAST_PAUSE = Duration.ofMillis(5);
 
     private final Time time;
     private final List<Check> checks = new CopyOnWriteArrayList<>();
@@ -48,7 +52,7 @@ public final class Pace {
     public Check every(ScheduledExecutorService executor, Duration restingPeriod, Runnable task) {
         Check check = new Check(executor, restingPeriod, task);
         checks.add(check);
-        check.scheduleNext();
+        check.scheduleNext(Duration.ZERO);
         return check;
     }
 
@@ -100,20 +104,22 @@ public final class Pace {
 
         private synchronized void endRest() {
             if (waitsAtRest) {
-                scheduleNext();
+                scheduleNext(Duration.ZERO);
             }
         }
 
-        private synchronized void scheduleNext() {
+        private synchronized void scheduleNext(Duration leastPause) {
             cancelNext();
             if (isCancelled) {
                 return;
             }
             waitsAtRest = isResting();
-            long period = (waitsAtRest ? restingPeriod : ALERT_PERIOD).toNanos();
+            long period = (waitsAtRest ? restingPeriod : ALERT_PERIOD).toMillis();
+            long sincePeriodBegan =
+                    Math.floorMod(time.millis() + leastPause.toMillis() - ALERT_PERIOD.toMillis(), period);
             try {
                 next = executor.schedule(
-                        this::run, period - Math.floorMod(time.nanoTime(), period), TimeUnit.NANOSECONDS);
+                        this::run, leastPause.toMillis() + period - sincePeriodBegan, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException shutDown) {
                 cancel();
             }
@@ -129,7 +135,7 @@ public final class Pace {
             try {
                 task.run();
             } finally {
-                scheduleNext();
+                scheduleNext(LEAST_PAUSE);
             }
         }
     }

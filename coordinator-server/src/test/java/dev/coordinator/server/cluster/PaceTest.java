@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +42,19 @@ final class PaceTest {
         assertThat(runsInTenths(1)).isEqualTo(1);
         assertThat(runsInTenths(49)).isEqualTo(49);
         assertThat(runsInTenths(7)).isZero();
+    }
+
+    /** Otherwise a disk that hangs would be noticed later than by a node that commits and checks ten times a second. */
+    @Test
+    void restingCheckFollowsTheCommitOfRoutineRenewalsByATenthOfASecond() {
+        time.setWallClock(time.instant().plusMillis(300));
+        List<Long> millisOfTheSecond = new CopyOnWriteArrayList<>();
+        runsInTenths(60);
+        pace.every(executor, Duration.ofMillis(500), () -> millisOfTheSecond.add(time.millis() % 1_000));
+
+        runsInTenths(20);
+
+        assertThat(millisOfTheSecond).containsExactly(600L, 100L, 600L, 100L);
     }
 
     @Test
