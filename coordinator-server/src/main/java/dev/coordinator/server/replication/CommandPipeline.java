@@ -425,11 +425,15 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         List<Change> urgent =
                 changes.stream().filter(Change::needsImmediateCheckIn).toList();
         boolean announced = !urgent.isEmpty() && urgent.size() <= MAX_ANNOUNCED;
+        // An announcement ends the long poll of a successor. Any other ends when its node has applied the change.
+        boolean followersNeedEntry = announced
+                ? urgent.stream().anyMatch(change -> change.kind() != Change.ChangeKind.DESIGNATED)
+                : !changes.isEmpty();
         Optional<PeerTransport> others;
         synchronized (lock) {
             lastAppliedTime = entry.time();
             batch.route().inFlightBatches().applied(batch);
-            if ((batch.isAwaitedByFollowers() || !(announced || changes.isEmpty()))
+            if ((batch.isAwaitedByFollowers() || followersNeedEntry)
                     && leaderRoute instanceof LeaderRoute.Local local) {
                 local.routeState().markCommitNotifyPending();
             }
