@@ -104,8 +104,7 @@ final class CheckInHandler implements Route.Handler {
             Metadata headers = CallerHeaders.of(gatewayRequest);
             boolean isAwaited = awaited.remove(checkIn);
             if (maxWaitMillis >= PATIENT_MILLIS && mayWait(checkIn) && !isAwaited) {
-                Patience patience = httpExchange.followsQuietPollOf(instance()) ? Patience.ROUTINE : Patience.SHORT;
-                headers.put(CallerHeaders.PATIENCE, patience.name());
+                headers.put(CallerHeaders.PATIENCE, patience().name());
             }
             Runnable cancel = RpcHandler.call(
                     channel,
@@ -120,6 +119,16 @@ final class CheckInHandler implements Route.Handler {
                     cancel.run();
                 });
             }
+        }
+
+        /** A changed report can end a lease or fill a vacancy, so a successor may wait for it. */
+        private Patience patience() {
+            PollingInstance present = instance();
+            return httpExchange
+                    .previousQuietPoll()
+                    .filter(present::isSameProcess)
+                    .map(previous -> previous.equals(present) ? Patience.ROUTINE : Patience.NONE)
+                    .orElse(Patience.SHORT);
         }
 
         /** Whether a check-in may wait to share a commit: no handover, restart or write waits for it. */
@@ -152,7 +161,12 @@ final class CheckInHandler implements Route.Handler {
         }
 
         private PollingInstance instance() {
-            return new PollingInstance(checkIn.getPool(), checkIn.getInstanceId(), checkIn.getIncarnation());
+            return new PollingInstance(
+                    checkIn.getPool(),
+                    checkIn.getInstanceId(),
+                    checkIn.getIncarnation(),
+                    !checkIn.hasElectable() || checkIn.getElectable(),
+                    checkIn.getHoldingEpoch());
         }
 
         /**

@@ -43,8 +43,13 @@ final class HttpExchange {
         this.previousQuietPoll = connection.takeQuietPoll();
     }
 
-    /** The process of an instance that sends long polls. */
-    record PollingInstance(String pool, String id, long incarnation) {}
+    /** The process of an instance that sends long polls, and what it reports about itself. */
+    record PollingInstance(String pool, String id, long incarnation, boolean electable, long holdingEpoch) {
+
+        boolean isSameProcess(PollingInstance other) {
+            return pool.equals(other.pool) && id.equals(other.id) && incarnation == other.incarnation;
+        }
+    }
 
     /** Time since the request was received. */
     Duration age() {
@@ -56,9 +61,9 @@ final class HttpExchange {
         connection.setQuietPoll(instance);
     }
 
-    /** Whether the previous request on this connection was {@linkplain #markAsQuietPollOf such a long poll}. */
-    boolean followsQuietPollOf(PollingInstance instance) {
-        return previousQuietPoll.filter(instance::equals).isPresent();
+    /** Present if the previous request on this connection was {@linkplain #markAsQuietPollOf such a long poll}. */
+    Optional<PollingInstance> previousQuietPoll() {
+        return previousQuietPoll;
     }
 
     boolean isHead() {

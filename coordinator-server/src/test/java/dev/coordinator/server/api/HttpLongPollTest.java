@@ -17,8 +17,8 @@ import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
-import java.time.Duration;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +34,12 @@ final class HttpLongPollTest {
 
     private static final String A = "/v1/pools/orders/instances/a:checkIn";
     private static final String B = "/v1/pools/orders/instances/b:checkIn";
+    private static final String C = "/v1/pools/orders/instances/c:checkIn";
     private static final String WAIT = "?wait=60s";
 
     private TestNode node;
     private HttpNode http;
+    private int sequenceOfC = 1;
 
     @BeforeEach
     void start() throws Exception {
@@ -81,21 +83,37 @@ final class HttpLongPollTest {
     @Test
     @FullTier("waits for a timer of Netty's event loop")
     void onlyTheCheckInAfterAQuietLongPollOfTheSameInstanceIsRoutine() throws Exception {
-        http.post(B + "?wait=10ms");
-        http.post("/v1/pools/other/instances/b:checkIn" + WAIT);
+        quietPoll();
+        http.post("/v1/pools/other/instances/c:checkIn" + WAIT);
         assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
 
-        http.post(B + "?wait=10ms");
-        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.routine(new PoolName("orders")));
+        quietPoll();
+        assertThat(urgencyOfLongPoll("")).isEqualTo(Urgency.routine(new PoolName("orders")));
+        assertThat(urgencyOfLongPoll("")).isEqualTo(Urgency.SOON);
 
-        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
-
-        http.post(B + "?wait=10ms");
+        quietPoll();
         node.time.advance(Duration.ofMillis(1_001));
-        http.post(B + WAIT, "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.lastUrgency).as("after a gap").isEqualTo(Urgency.SOON);
+        assertThat(urgencyOfLongPoll("")).as("after a gap").isEqualTo(Urgency.SOON);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void changedReportAfterAQuietLongPollIsCommittedAtOnce() throws Exception {
+        quietPoll();
+        assertThat(urgencyOfLongPoll(", \"electable\": false")).isEqualTo(Urgency.NOW);
+
+        quietPoll();
+        assertThat(urgencyOfLongPoll(", \"holdingEpoch\": 99")).isEqualTo(Urgency.NOW);
+    }
+
+    private void quietPoll() throws Exception {
+        http.post(C + "?wait=10ms", "{\"incarnation\": 7, \"seq\": " + ++sequenceOfC + "}");
+    }
+
+    /** The check-in has a stale sequence number, so that its response doesn't wait. */
+    private Urgency urgencyOfLongPoll(String moreFields) throws Exception {
+        http.post(C + WAIT, "{\"incarnation\": 7, \"seq\": 1" + moreFields + "}");
+        return node.log.lastUrgency;
     }
 
     @Test
