@@ -133,10 +133,11 @@
     <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>
     <long.upgrade>${test.jit}</long.upgrade>
 
-    <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with 1.0.0. -->
+    <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with the releases. -->
     <checks.skip>true</checks.skip>
     <spotless.check.skip>${checks.skip}</spotless.check.skip>
     <japicmp.skip>${checks.skip}</japicmp.skip>
+    <released.api>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api</released.api>
     <!-- What no test of the first tier needs: the archive and the .deb, bills of materials, manual pages, and the class
          data sharing archives. -Pfull builds them, and so does every build without tests. -->
     <packages.skip>true</packages.skip>
@@ -558,10 +559,32 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-maven-plugin.version}</version>
+          <!-- Fails if a program that was written or compiled for a release could break. -->
+          <configuration>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <accessModifier>protected</accessModifier>
+              <excludes>
+                <exclude>dev.coordinator.*.internal</exclude>
+                <exclude>dev.coordinator.*.shaded</exclude>
+                <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
+                <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
+                <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
+                <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
+                <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
+              </excludes>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
           <executions>
             <execution>
-              <!-- Fails if a program that was written or compiled for 1.0.0 could break. -->
-              <id>compatibility</id>
+              <id>compatibility-1.0.0</id>
               <phase>verify</phase>
               <goals>
                 <goal>cmp</goal>
@@ -569,29 +592,23 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api/${project.artifactId}.jar</path>
+                    <path>${released.api}/1.0.0/${project.artifactId}.jar</path>
                   </file>
                 </oldVersion>
-                <newVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>compatibility-1.1.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
                   <file>
-                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    <path>${released.api}/1.1.0/${project.artifactId}.jar</path>
                   </file>
-                </newVersion>
-                <parameter>
-                  <accessModifier>protected</accessModifier>
-                  <excludes>
-                    <exclude>dev.coordinator.*.internal</exclude>
-                    <exclude>dev.coordinator.*.shaded</exclude>
-                    <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
-                    <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
-                    <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
-                    <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
-                    <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
-                  </excludes>
-                  <onlyModified>true</onlyModified>
-                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                </parameter>
+                </oldVersion>
               </configuration>
             </execution>
           </executions>
