@@ -91,17 +91,6 @@ public final class MembershipReconciler {
         }
     }
 
-    /** Whether no step is left to take. */
-    public boolean isSettled() {
-        return isSettled(rosterHolder.replicated());
-    }
-
-    private boolean isSettled(Roster roster) {
-        return roster.isWritten()
-                && roster.memberInTransition().isEmpty()
-                && rosterHolder.addressChanges().nextUpdate(roster).isEmpty();
-    }
-
     private void runTick() {
         Roster roster = rosterHolder.replicated();
         boolean leads = status.get().role() == LogStatus.RaftRole.LEADER;
@@ -109,7 +98,10 @@ public final class MembershipReconciler {
             // The new leader finishes what this node started; JRaft may not report the end of it here.
             busy = false;
         }
-        if (!leads || isSettled(roster)) {
+        if (!leads
+                || (roster.isWritten()
+                        && roster.memberInTransition().isEmpty()
+                        && rosterHolder.addressChanges().nextUpdate(roster).isEmpty())) {
             return;
         }
         roster.memberInTransition()

@@ -2,7 +2,6 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
@@ -80,7 +79,7 @@ public final class PeerStatusTracker {
 
     /**
      * Requests the status of the other nodes if it is due, and compares their logs with this node's; to be called
-     * at least once a second.
+     * several times a second.
      */
     public void tick() {
         requestIfOlderThan(INTERVAL_NANOS);
@@ -90,7 +89,7 @@ public final class PeerStatusTracker {
     private void requestIfOlderThan(long pauseNanos) {
         long now = time.nanoTime();
         long last = lastRound.get();
-        if (Pace.isDue(now - last, pauseNanos) && lastRound.compareAndSet(last, now)) {
+        if (now - last >= pauseNanos && lastRound.compareAndSet(last, now)) {
             others().stream()
                     .filter(clusterMember -> !isBackingOff(clusterMember.id(), now))
                     .forEach(clusterMember -> request(clusterMember));

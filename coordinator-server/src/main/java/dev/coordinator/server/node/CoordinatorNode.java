@@ -126,11 +126,7 @@ public final class CoordinatorNode implements AutoCloseable {
                     configuration.pools().required(),
                     time);
             CommandPipeline commandPipeline = new CommandPipeline(
-                    ConfigurationMapper.admission(configuration),
-                    threads.completions(),
-                    threads.timer(),
-                    nodeMetrics,
-                    time);
+                    ConfigurationMapper.admission(configuration), threads.completions(), nodeMetrics, time);
             Ticker ticker = new Ticker(commandPipeline, threads.timer());
             ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig, time);
             RosterHolder rosterHolder = new RosterHolder(ConfigurationMapper.roster(configuration));
@@ -191,25 +187,17 @@ public final class CoordinatorNode implements AutoCloseable {
                         nodes,
                         changePublisher,
                         List.of(nodeMetrics.page(reads)),
-                        log.pace(),
                         time);
                 metricsRegistry.registerGauges(
                         () -> NodeMetrics.position(log.status()),
                         new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
-                threads.atPace(
-                        log.pace(),
-                        List.of(
+                List.<Runnable>of(
                                 commandPipeline::tick,
                                 membershipReconciler::tick,
                                 self::tick,
                                 reads::tick,
-                                webhooks::tick,
-                                peerStatusTracker::tick,
-                                () -> {
-                                    if (commandPipeline.hasLateBatch() || !membershipReconciler.isSettled()) {
-                                        log.pace().alert();
-                                    }
-                                }));
+                                peerStatusTracker::tick)
+                        .forEach(threads::every100Millis);
                 threads.everySecond(tls::reloadIfChanged);
                 threads.everySecond(api::report);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));

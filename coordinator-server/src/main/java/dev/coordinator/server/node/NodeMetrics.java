@@ -124,13 +124,13 @@ final class NodeMetrics implements LogMetrics {
      * Counts the check-ins that are submitted to {@code next}. Renewals that wait for others on purpose aren't timed.
      */
     CommandSubmitter measure(CommandSubmitter next) {
-        return (quotaKey, command, urgency, commandCallback) -> {
+        return (quotaKey, command, urgent, commandCallback) -> {
             boolean counts = command instanceof Command.CheckIn || command instanceof Command.Renewal;
-            long since = urgency.isNow() ? time.nanoTime() : UNTIMED;
+            long since = urgent ? time.nanoTime() : UNTIMED;
             next.submit(
                     quotaKey,
                     command,
-                    urgency,
+                    urgent,
                     counts
                             ? new MeasuredCompletion(metricsRegistry.checkIns(), commandCallback, since, time)
                             : commandCallback);

@@ -15,7 +15,6 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
-import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.function.Function;
 final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** Of the last command. */
-    volatile Urgency lastUrgency = Urgency.NOW;
+    volatile boolean wasUrgent;
 
     /** Of the node. Cluster time is apart from it: see {@link #pass}. */
     final ManualTime time = new ManualTime();
@@ -116,8 +115,8 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     @Override
-    public void submit(QuotaKey quotaKey, Command command, Urgency urgency, CommandCallback commandCallback) {
-        lastUrgency = urgency;
+    public void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback commandCallback) {
+        wasUrgent = urgent;
         Optional<CommandFailure> fails;
         synchronized (this) {
             fails = commandFailure;

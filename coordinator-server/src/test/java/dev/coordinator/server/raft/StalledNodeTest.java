@@ -31,10 +31,8 @@ final class StalledNodeTest {
     Path root;
 
     @Test
-    void restingLeaderHandsOverAndFollowsWhenItHasRecovered() throws IOException {
+    void leaderHandsOverAndFollowsWhenItHasRecovered() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
-            await("a resting leader")
-                    .until(() -> group.node(group.awaitLeader()).pace().isResting());
             NodeId sick = group.awaitLeader();
             block(group, sick);
 

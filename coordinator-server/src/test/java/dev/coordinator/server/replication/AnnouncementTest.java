@@ -72,19 +72,7 @@ final class AnnouncementTest {
     }
 
     @Test
-    void primaryThatMustStopDoesNotWaitForAHeartbeatToItsFollower() {
-        holdersWithASuccessor(1);
-
-        leader.submit(new Command.Operate(
-                P, new Operation.Failover(Optional.empty(), false), new Requester("ann", "maintenance")));
-        leader.log.commit(leader.replica);
-
-        assertThat(announced().changes()).extracting(Change::kind).containsExactly(ChangeKind.DRAINING);
-        assertThat(leader.log.waiting()).as("entries that publish the commit").isEqualTo(1);
-    }
-
-    @Test
-    void announcedDesignationNeedsNoEntryOfItsOwn() {
+    void announcementNeedsNoEntryOfItsOwn() {
         holdersWithASuccessor(1);
 
         release(0);
