@@ -6,7 +6,7 @@
 
   <groupId>dev.coordinator</groupId>
   <artifactId>coordinator-parent</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
 
   <name>Coordinator</name>
@@ -112,7 +112,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|membership|model|mutants|peers|scale|screenshots|site|soak|upgrade</long.names>
+    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
@@ -121,20 +121,23 @@
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
+    <long.leader-loss>${test.jit}</long.leader-loss>
     <long.membership>${test.jit}</long.membership>
     <long.model>${test.jit}</long.model>
     <long.mutants>${test.jit}</long.mutants>
     <long.peers>-XX:+TieredCompilation</long.peers>
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
-    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.site>
+    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.site>
     <long.soak>-XX:+UseParallelGC</long.soak>
+    <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>
     <long.upgrade>${test.jit}</long.upgrade>
 
-    <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with 1.0.0. -->
+    <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with the releases. -->
     <checks.skip>true</checks.skip>
     <spotless.check.skip>${checks.skip}</spotless.check.skip>
     <japicmp.skip>${checks.skip}</japicmp.skip>
+    <released.api>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api</released.api>
     <!-- What no test of the first tier needs: the archive and the .deb, bills of materials, manual pages, and the class
          data sharing archives. -Pfull builds them, and so does every build without tests. -->
     <packages.skip>true</packages.skip>
@@ -556,10 +559,32 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-maven-plugin.version}</version>
+          <!-- Fails if a program that was written or compiled for a release could break. -->
+          <configuration>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <accessModifier>protected</accessModifier>
+              <excludes>
+                <exclude>dev.coordinator.*.internal</exclude>
+                <exclude>dev.coordinator.*.shaded</exclude>
+                <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
+                <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
+                <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
+                <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
+                <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
+              </excludes>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
           <executions>
             <execution>
-              <!-- Fails if a program that was written or compiled for 1.0.0 could break. -->
-              <id>compatibility</id>
+              <id>compatibility-1.0.0</id>
               <phase>verify</phase>
               <goals>
                 <goal>cmp</goal>
@@ -567,29 +592,23 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api/${project.artifactId}.jar</path>
+                    <path>${released.api}/1.0.0/${project.artifactId}.jar</path>
                   </file>
                 </oldVersion>
-                <newVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>compatibility-1.1.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
                   <file>
-                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    <path>${released.api}/1.1.0/${project.artifactId}.jar</path>
                   </file>
-                </newVersion>
-                <parameter>
-                  <accessModifier>protected</accessModifier>
-                  <excludes>
-                    <exclude>dev.coordinator.*.internal</exclude>
-                    <exclude>dev.coordinator.*.shaded</exclude>
-                    <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
-                    <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
-                    <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
-                    <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
-                    <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
-                  </excludes>
-                  <onlyModified>true</onlyModified>
-                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                </parameter>
+                </oldVersion>
               </configuration>
             </execution>
           </executions>

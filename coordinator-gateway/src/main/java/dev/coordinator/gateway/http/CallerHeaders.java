@@ -16,9 +16,9 @@ public final class CallerHeaders {
     public static final Metadata.Key<String> PEER_PROCESS =
             Metadata.Key.of("coordinator-http-peer-process", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Present if the caller of a check-in is prepared to wait for seconds, so that it may share a commit with others. */
-    public static final Metadata.Key<String> PATIENT =
-            Metadata.Key.of("coordinator-http-patient", Metadata.ASCII_STRING_MARSHALLER);
+    /** The name of a {@link Patience}; absent: none. */
+    static final Metadata.Key<String> PATIENCE =
+            Metadata.Key.of("coordinator-http-patience", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
      * Instance whose long-polling check-in this call completes. Permission for that check-in is enough for the call.
@@ -50,6 +50,12 @@ public final class CallerHeaders {
             headers.put(AUTHORIZATION, authorization);
         }
         return headers;
+    }
+
+    /** Returns how long the check-in with these headers may wait. */
+    public static Patience patience(Metadata headers) {
+        String name = headers.get(PATIENCE);
+        return name == null ? Patience.NONE : Patience.valueOf(name);
     }
 
     /** Returns the certificate that {@link #of} has stored. */

@@ -2,6 +2,7 @@ package dev.coordinator.gateway.http;
 
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
+import dev.coordinator.gateway.http.HttpExchange.PollingInstance;
 import dev.coordinator.gateway.http.LongPolls.LongPoll;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -39,8 +40,11 @@ final class CheckInHandler implements Route.Handler {
 
     private static final int MAX_JITTER_MILLIS = 450;
 
-    /** A client that offers to wait this long has an interval in which a fifth of a second doesn't matter. */
+    /** A client that offers to wait this long has an interval in which {@link Patience#SHORT} doesn't matter. */
     private static final long PATIENT_MILLIS = 5_000;
+
+    /** A delay this long, which varies by a tenth, shows a check-in interval of 15 s or more. */
+    private static final long ROUTINE_DELAY_MILLIS = 16_500;
 
     @SuppressWarnings("unchecked")
     private static final MethodDescriptor<Message, Message> GET_POOL =
@@ -99,8 +103,8 @@ final class CheckInHandler implements Route.Handler {
             longPolls.add(longPoll);
             Metadata headers = CallerHeaders.of(gatewayRequest);
             boolean isAwaited = awaited.remove(checkIn);
-            if (maxWaitMillis >= PATIENT_MILLIS && isRoutine(checkIn) && !isAwaited) {
-                headers.put(CallerHeaders.PATIENT, "");
+            if (maxWaitMillis >= PATIENT_MILLIS && mayWait(checkIn) && !isAwaited) {
+                headers.put(CallerHeaders.PATIENCE, patience().name());
             }
             Runnable cancel = RpcHandler.call(
                     channel,
@@ -117,8 +121,18 @@ final class CheckInHandler implements Route.Handler {
             }
         }
 
+        /** A changed report can end a lease or fill a vacancy, so a successor may wait for it. */
+        private Patience patience() {
+            PollingInstance present = instance();
+            return httpExchange
+                    .previousQuietPoll()
+                    .filter(present::isSameProcess)
+                    .map(previous -> previous.equals(present) ? Patience.ROUTINE : Patience.NONE)
+                    .orElse(Patience.SHORT);
+        }
+
         /** Whether a check-in may wait to share a commit: no handover, restart or write waits for it. */
-        private static boolean isRoutine(CheckInRequest checkIn) {
+        private static boolean mayWait(CheckInRequest checkIn) {
             return !checkIn.getRelease()
                     && !checkIn.hasCheckpointWrite()
                     && checkIn.getSupersedesCount() == 0
@@ -131,14 +145,28 @@ final class CheckInHandler implements Route.Handler {
                 finish(json(response));
                 return;
             }
-            timer = Optional.of(httpExchange
-                    .loop()
-                    .schedule(
-                            () -> finish(json(LongPollResponse.afterTimeout(response, millis))),
-                            millis,
-                            TimeUnit.MILLISECONDS));
+            // The wait counts from the request: the time that the check-in has waited for its commit is part of it.
+            long leftMillis = Math.max(0, millis - httpExchange.age().toMillis());
+            timer = Optional.of(
+                    httpExchange.loop().schedule(() -> waitEnded(response, millis), leftMillis, TimeUnit.MILLISECONDS));
             longPoll.wakeOnChangeFrom(
                     response.getLogIndex(), () -> httpExchange.runInEventLoop(() -> poolChanged(response)));
+        }
+
+        private void waitEnded(CheckInResponse response, long waitedMillis) {
+            if (response.getNextCheckInMs() >= ROUTINE_DELAY_MILLIS) {
+                httpExchange.markAsQuietPollOf(instance());
+            }
+            finish(json(LongPollResponse.afterTimeout(response, waitedMillis)));
+        }
+
+        private PollingInstance instance() {
+            return new PollingInstance(
+                    checkIn.getPool(),
+                    checkIn.getInstanceId(),
+                    checkIn.getIncarnation(),
+                    !checkIn.hasElectable() || checkIn.getElectable(),
+                    checkIn.getHoldingEpoch());
         }
 
         /**

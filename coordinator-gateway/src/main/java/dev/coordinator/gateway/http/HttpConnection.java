@@ -4,6 +4,7 @@ import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
+import dev.coordinator.gateway.http.HttpExchange.PollingInstance;
 import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.gateway.http.RequestDispatcher.Client;
 import dev.coordinator.time.Time;
@@ -30,7 +31,9 @@ import io.netty.handler.timeout.WriteTimeoutException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Date;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
+    private static final Duration MAX_GAP_BETWEEN_POLLS = Duration.ofSeconds(1);
     private static final Logger LOG = System.getLogger(HttpConnection.class.getName());
 
     private final RequestDispatcher requestDispatcher;
@@ -54,6 +58,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private @Nullable HttpExchange current;
 
     private @Nullable Client client;
+    private Optional<PollingInstance> quietPoll = Optional.empty();
+    private long quietPollEndNanos;
     private boolean isCounted;
     private boolean isStreaming;
     private volatile boolean draining;
@@ -112,7 +118,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             reject(e.httpError());
             return;
         }
-        HttpExchange httpExchange = new HttpExchange(this, channel.eventLoop(), request);
+        HttpExchange httpExchange = new HttpExchange(this, channel.eventLoop(), request, time);
         current = httpExchange;
         requestDispatcher.dispatch(request, httpExchange, client());
     }
@@ -294,5 +300,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .set(HttpHeaderNames.DATE, date());
         gatewayResponse.headers().forEach(response.headers()::set);
         return response;
+    }
+
+    void setQuietPoll(PollingInstance instance) {
+        quietPoll = Optional.of(instance);
+        quietPollEndNanos = time.nanoTime();
+    }
+
+    /**
+     * Returns the instance of the previous request, once, if that was a long poll in which nothing happened, and has just
+     * ended. After a longer gap, the instance may have been designated meanwhile.
+     */
+    Optional<PollingInstance> takeQuietPoll() {
+        Optional<PollingInstance> previous =
+                time.since(quietPollEndNanos).compareTo(MAX_GAP_BETWEEN_POLLS) <= 0 ? quietPoll : Optional.empty();
+        quietPoll = Optional.empty();
+        return previous;
     }
 }

@@ -1,6 +1,7 @@
 package dev.coordinator.gateway.http;
 
 import com.google.protobuf.ByteString;
+import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -8,8 +9,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -21,17 +24,46 @@ final class HttpExchange {
     private final boolean isHead;
     private final boolean keepsAlive;
     private final HttpVersion version;
+    private final Time time;
+    private final long receivedNanos;
+    private final Optional<PollingInstance> previousQuietPoll;
     private Runnable onDisconnect = () -> {};
     private UnaryOperator<GatewayResponse> transformation = UnaryOperator.identity();
     private boolean answered;
 
     /** @param loop event loop of the connection */
-    HttpExchange(HttpConnection connection, EventLoop loop, HttpRequest request) {
+    HttpExchange(HttpConnection connection, EventLoop loop, HttpRequest request, Time time) {
         this.connection = connection;
         this.loop = loop;
         this.isHead = request.method().equals(HttpMethod.HEAD);
         this.keepsAlive = HttpUtil.isKeepAlive(request);
         this.version = request.protocolVersion();
+        this.time = time;
+        this.receivedNanos = time.nanoTime();
+        this.previousQuietPoll = connection.takeQuietPoll();
+    }
+
+    /** The process of an instance that sends long polls, and what it reports about itself. */
+    record PollingInstance(String pool, String id, long incarnation, boolean electable, long holdingEpoch) {
+
+        boolean isSameProcess(PollingInstance other) {
+            return pool.equals(other.pool) && id.equals(other.id) && incarnation == other.incarnation;
+        }
+    }
+
+    /** Time since the request was received. */
+    Duration age() {
+        return time.since(receivedNanos);
+    }
+
+    /** Records that this is a long poll in which nothing has happened. Called in the event loop of the connection. */
+    void markAsQuietPollOf(PollingInstance instance) {
+        connection.setQuietPoll(instance);
+    }
+
+    /** Present if the previous request on this connection was {@linkplain #markAsQuietPollOf such a long poll}. */
+    Optional<PollingInstance> previousQuietPoll() {
+        return previousQuietPoll;
     }
 
     boolean isHead() {

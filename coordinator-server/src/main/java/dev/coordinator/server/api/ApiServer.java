@@ -21,6 +21,7 @@ import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
@@ -35,15 +36,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** API server of a node: gRPC and, if configured, HTTP. Safe for use by any thread. */
 public final class ApiServer {
 
-    private static final int HEALTH_POLL_MILLIS = 200;
+    private static final Duration RESTING_HEALTH_POLL = Duration.ofSeconds(1);
     private static final String METRICS = "/metrics";
     private static final int KILL_MILLIS = 1_000;
     private static final long MIN_HELD_BYTES = 32L << 20;
@@ -61,7 +60,7 @@ public final class ApiServer {
     private final AuthInterceptor authInterceptor;
     private final MemoryQuota memoryQuota;
     private final NodeReporter reporter;
-    private final Future<?> healthPoll;
+    private final Pace.Check healthPoll;
     private final Time time;
 
     /**
@@ -71,6 +70,7 @@ public final class ApiServer {
      * @param nodes of the cluster
      * @param changes receives every change from the replica
      * @param pages served over HTTP beside the API
+     * @param pace of the check of this node's health
      * @throws IOException if it can't listen; says where and why
      */
     public static ApiServer start(
@@ -80,6 +80,7 @@ public final class ApiServer {
             ClusterContext nodes,
             ChangePublisher changes,
             List<LocalRoute> pages,
+            Pace pace,
             Time time)
             throws IOException {
         EventLoops loops = EventLoops.start("api");
@@ -87,7 +88,8 @@ public final class ApiServer {
                 EventLoops.start("http", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         TlsHandshakes handshakes = new TlsHandshakes();
         try {
-            return new ApiServer(settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes, time);
+            return new ApiServer(
+                    settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes, pace, time);
         } catch (IOException | RuntimeException e) {
             handshakes.stop(KILL_MILLIS);
             loops.stop(KILL_MILLIS);
@@ -107,6 +109,7 @@ public final class ApiServer {
             EventLoops loops,
             EventLoops httpLoops,
             TlsHandshakes handshakes,
+            Pace pace,
             Time time)
             throws IOException {
         this.loops = loops;
@@ -204,12 +207,10 @@ public final class ApiServer {
             grpc.kill();
             throw e;
         }
-        healthPoll = loops.group()
-                .scheduleWithFixedDelay(
-                        () -> pollHealth(state.status().get().stalled()),
-                        HEALTH_POLL_MILLIS,
-                        HEALTH_POLL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        healthPoll = pace.every(
+                loops.group().next(),
+                RESTING_HEALTH_POLL,
+                () -> pollHealth(state.status().get().stalled()));
     }
 
     /** A stalled node would send nothing on its streams, so it ends them. */
@@ -293,7 +294,7 @@ public final class ApiServer {
      * @param grace how long pending calls may take; after that they are cancelled
      */
     public void close(Duration grace) {
-        healthPoll.cancel(false);
+        healthPoll.cancel();
         nodeHealth.stop();
         grpc.drain();
         http.ifPresent(HttpServer::drain);

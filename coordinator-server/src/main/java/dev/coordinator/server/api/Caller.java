@@ -4,6 +4,7 @@ import com.google.common.collect.MapMaker;
 import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
+import dev.coordinator.gateway.http.Patience;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.auth.Authentication;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
@@ -126,13 +127,12 @@ final class Caller {
      * @param address without a port
      * @param byHttp whether the HTTP gateway makes this call for a client
      * @param certificate verified by TLS
-     * @param isPatient whether its first check-in may wait to share a commit: a long poll, or a connection that came with
-     *     many others
+     * @param patience how long its first check-in may wait to share a commit
      */
-    record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate, boolean isPatient) {
+    record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate, Patience patience) {
 
         CallOrigin(String address, boolean byHttp, PresentedCertificate certificate) {
-            this(address, byHttp, certificate, false);
+            this(address, byHttp, certificate, Patience.NONE);
         }
 
         private static final Attributes.Key<Caller> UNAUTHENTICATED_CALLER = Attributes.Key.create("unknown-caller");
@@ -161,7 +161,13 @@ final class Caller {
 
         /** Notes the certificate of a connection that the gRPC library is about to receive. */
         static void remember(SocketAddress remote, PresentedCertificate certificate, boolean cameWithMany) {
-            SECURED.put(remote, new CallOrigin(RemoteAddress.of(remote), false, certificate, cameWithMany));
+            SECURED.put(
+                    remote,
+                    new CallOrigin(
+                            RemoteAddress.of(remote),
+                            false,
+                            certificate,
+                            cameWithMany ? Patience.SHORT : Patience.NONE));
         }
 
         /** Returns the caller as known from the connection, not authenticated. */
@@ -179,7 +185,7 @@ final class Caller {
                     Objects.requireNonNullElse(headers.get(CallerHeaders.PEER), "this process"),
                     true,
                     CallerHeaders.certificate(headers),
-                    headers.containsKey(CallerHeaders.PATIENT));
+                    CallerHeaders.patience(headers));
         }
 
         /** Returns the client certificate of a TLS session. It expires with the first certificate that it depends on. */

@@ -6,6 +6,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWriteResult;
 import dev.coordinator.v1.Checkpoints;
@@ -108,8 +109,17 @@ final class CheckInProtoMapper {
             this.random = random;
         }
 
+        /**
+         * Guarantee 6 allows 1.1 intervals from sending one renewal until the next is committed. Both may wait for their
+         * commit, so the range of the delays ends earlier by these two waits.
+         */
         long delayMillis(NextCheckIn next) {
-            return next.delayMillis(this::draw);
+            if (next.exact() || next.millis() < Urgency.ROUTINE_INTERVAL.toMillis()) {
+                return next.delayMillis(this::draw);
+            }
+            long shortest = next.delayMillis(() -> 0);
+            long longest = next.delayMillis(() -> 1) - 2 * Urgency.LONGEST_WAIT.toMillis();
+            return shortest + Math.round(draw() * (longest - shortest));
         }
 
         private synchronized double draw() {

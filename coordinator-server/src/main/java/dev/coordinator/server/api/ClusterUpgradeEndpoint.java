@@ -13,6 +13,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
@@ -99,7 +100,7 @@ final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgr
             responder.fail(obstacle.get());
             return;
         }
-        commands.submit(caller, new Command.RaiseRules(RulesVersion.of(NEWEST)), true, new CommandCallback() {
+        commands.submit(caller, new Command.RaiseRules(RulesVersion.of(NEWEST)), Urgency.NOW, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 responder.send(() -> response(inForce, NEWEST));

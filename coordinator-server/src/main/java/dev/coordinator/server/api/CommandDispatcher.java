@@ -6,14 +6,17 @@ import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.gateway.errors.ErrorStatuses;
+import dev.coordinator.gateway.http.Patience;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.server.api.Caller.CallOrigin;
 import dev.coordinator.server.api.FieldViolations.Validated;
 import dev.coordinator.server.replication.AdmissionPolicy;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
 import java.util.Map;
 import java.util.Optional;
@@ -66,10 +69,10 @@ final class CommandDispatcher {
             Class<D> expected,
             ResponseSender<D, R> sender) {
         Caller caller = Caller.current();
-        boolean urgent = !(caller.origin().byHttp() && caller.origin().isPatient());
+        CallOrigin origin = caller.origin();
         request.ifValid(
                 responder,
-                command -> screen.submit(caller, command, urgent, new CommandCallback() {
+                command -> screen.submit(caller, command, urgencyOfCall(origin, command), new CommandCallback() {
                     @Override
                     public void completed(long logIndex, CommandResult commandResult) {
                         if (expected.isInstance(commandResult)) {
@@ -86,13 +89,19 @@ final class CommandDispatcher {
                 }));
     }
 
-    /**
-     * Submits a command of a session.
-     *
-     * @param urgent whether a client may be waiting for the response
-     */
-    void submit(Caller caller, Command command, boolean urgent, CommandCallback callback) {
-        screen.submit(caller, command, urgent, callback);
+    /** Only the HTTP gateway knows of single calls that nobody waits for. */
+    private static Urgency urgencyOfCall(CallOrigin origin, Command command) {
+        if (!origin.byHttp() || origin.patience() == Patience.NONE) {
+            return Urgency.NOW;
+        }
+        return origin.patience() == Patience.ROUTINE && command instanceof Command.CheckIn checkIn
+                ? Urgency.routine(checkIn.pool())
+                : Urgency.SOON;
+    }
+
+    /** Submits a command of a session. */
+    void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
+        screen.submit(caller, command, urgency, callback);
     }
 
     /** Returns the request, or an error if the caller exceeds its rate. */

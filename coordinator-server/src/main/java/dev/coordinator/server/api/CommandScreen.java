@@ -15,6 +15,7 @@ import dev.coordinator.server.replication.CommandSubmitter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.Urgency;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,11 +47,11 @@ final class CommandScreen {
         this.writeMeter = writeMeter;
     }
 
-    void submit(Caller caller, Command command, boolean urgent, CommandCallback callback) {
+    void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
         if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
             boolean isExact =
                     checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
-            readVersion(RulesVersion.V3, isExact, callback, () -> submitCheckIn(caller, checkIn, urgent, callback));
+            readVersion(RulesVersion.V3, isExact, callback, () -> submitCheckIn(caller, checkIn, urgency, callback));
         } else if (command instanceof Command.UpdateCheckpoints update) {
             readVersion(
                     RulesVersion.V3,
@@ -59,14 +60,14 @@ final class CommandScreen {
                     () -> rejection(update.values())
                             .ifPresentOrElse(
                                     rejection -> callback.completed(0, rejection.toRejection()),
-                                    () -> log.submit(caller.quotaKey(), command, urgent, callback)));
+                                    () -> log.submit(caller.quotaKey(), command, urgency, callback)));
         } else if (command instanceof Command.Leave leave && leave.processDied()) {
             readVersion(RulesVersion.V4, true, callback, () -> {
                 Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
-                log.submit(caller.quotaKey(), screened, urgent, callback);
+                log.submit(caller.quotaKey(), screened, urgency, callback);
             });
         } else {
-            log.submit(caller.quotaKey(), command, urgent, callback);
+            log.submit(caller.quotaKey(), command, urgency, callback);
         }
     }
 
@@ -123,14 +124,14 @@ final class CommandScreen {
         }
     }
 
-    private void submitCheckIn(Caller caller, Command.CheckIn checkIn, boolean urgent, CommandCallback callback) {
+    private void submitCheckIn(Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {
         Optional<CheckpointResult> rejection = checkIn.write().flatMap(write -> rejection(write.values()));
         boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
         Command screened = checkIn.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
-        log.submit(caller.quotaKey(), screened, urgent, new CommandCallback() {
+        log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {
                 callback.completed(

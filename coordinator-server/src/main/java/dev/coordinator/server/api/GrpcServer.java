@@ -46,10 +46,6 @@ final class GrpcServer {
     private static final int MAX_RESETS = 200;
     private static final int RESETS_WINDOW_SECONDS = 30;
     private static final int HANDSHAKE_SECONDS = 10;
-    /** Longer than the default interval of check-ins: a ping costs half as much as a renewal. */
-    private static final int KEEPALIVE_SECONDS = 60;
-
-    private static final int KEEPALIVE_TIMEOUT_SECONDS = 10;
     private static final int MIN_CLIENT_KEEPALIVE_SECONDS = 5;
     private static final int IDLE_MINUTES = 10;
     private static final int KILL_MILLIS = 1_000;
@@ -112,7 +108,8 @@ final class GrpcServer {
     private void listen(TcpListenAddress listenAddress, Optional<ListenerTls> tls, TlsHandshakes handshakes)
             throws IOException {
         ChannelFactory<ServerChannel> channels = loops.tcpServerChannels(connectionAcceptLimiter);
-        NettyServerBuilder server = limitedServer(listenAddress.address()).channelFactory(channels);
+        NettyServerBuilder server = GrpcKeepalive.forTcp(limitedServer(listenAddress.address()), loops)
+                .channelFactory(channels);
         // The library receives connections after their handshake, and takes them for plain text.
         tls.ifPresent(listener -> server.bossEventLoopGroup(handshakes.group()).channelFactory(() -> {
             ServerChannel channel = channels.newChannel();
@@ -139,7 +136,7 @@ final class GrpcServer {
         try {
             UnixSocketFile made = UnixSocketFile.prepare(listenAddress);
             file = Optional.of(made);
-            serve(limitedServer(loops.bindAddress(made))
+            serve(GrpcKeepalive.withPings(limitedServer(loops.bindAddress(made)))
                     .channelFactory(loops.unixServerChannels(connectionAcceptLimiter))
                     .withChildOption(ChannelOption.SO_KEEPALIVE, null)); // Unix domain sockets don't support it.
             made.publish();
@@ -172,8 +169,6 @@ final class GrpcServer {
                 .maxInboundMetadataSize(LIBRARY_LIMIT_FACTOR * GrpcLimits.MAX_HEADER_BYTES)
                 .flowControlWindow(WINDOW_BYTES)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(MIN_CLIENT_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES);

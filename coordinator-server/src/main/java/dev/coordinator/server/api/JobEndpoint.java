@@ -18,6 +18,7 @@ import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CountJobsRequest;
 import dev.coordinator.v1.CountJobsResponse;
@@ -253,7 +254,7 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
     }
 
     private void write(Caller caller, Command update, Responder<?> responder, Runnable then) {
-        commands.submit(caller, update, true, new CommandCallback() {
+        commands.submit(caller, update, Urgency.NOW, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {
                 if (result instanceof CommandResult.CheckpointsUpdated) {

@@ -3,6 +3,7 @@ package dev.coordinator.server.api;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.gateway.http.Patience;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.IncarnationId;
@@ -14,6 +15,7 @@ import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.NudgeReason;
 import dev.coordinator.v1.SessionRequest;
@@ -69,7 +71,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.instances = new SessionInstances(services.nudges(), this, maxInstances, services.time());
         this.caller = Caller.current();
         this.quotaKey = caller.quotaKey();
-        this.isNextPatient = caller.origin().isPatient();
+        this.isNextPatient = caller.origin().patience() != Patience.NONE;
         this.authorizer = new SessionAuthorizer(services.authInterceptor(), caller, instances);
     }
 
@@ -182,9 +184,9 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             sendError(id, ApiErrors.limitReached("instances", "instances in one session", instances.maxInstances()));
             return;
         }
-        boolean urgent = !isNextPatient && instances.isUrgent(command);
+        Urgency urgency = isNextPatient ? Urgency.SOON : instances.urgencyOf(command);
         isNextPatient = false;
-        services.commands().submit(caller, command, urgent, new CommandCallback() {
+        services.commands().submit(caller, command, urgency, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 services.tokenIssuer()
@@ -249,6 +251,9 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             requestFinished(id);
             if (command instanceof Command.CheckIn full && statesLease(full)) {
                 instances.setStatesLease(instanceOf(full), true); // It may have been applied.
+            }
+            if (command instanceof Command.Renewal renewal) {
+                instances.renewalFailed(renewal);
             }
             checkInRejected(command);
             sendError(id, services.commands().replicationError(failure, ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ));

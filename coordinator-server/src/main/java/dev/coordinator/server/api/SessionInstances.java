@@ -5,6 +5,7 @@ import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.NudgeDispatcher.NudgeListener;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -90,16 +91,24 @@ final class SessionInstances {
     void nudged(InstanceKey key) {
         SessionInstance instance = instances.get(key);
         if (instance != null) {
-            instance.nudged();
+            instance.expectUrgentCheckIn();
         }
     }
 
-    /** Whether the response is urgent: a renewal that is on time is not, anything else is. */
-    boolean isUrgent(Command command) {
+    /** Records that a renewal got no result. Its client is then waiting for the next one, although that is on time. */
+    void renewalFailed(Command.Renewal renewal) {
+        SessionInstance instance = byHandle.get(renewal.renewalHandle().number());
+        if (instance != null) {
+            instance.expectUrgentCheckIn();
+        }
+    }
+
+    /** A renewal that is on time may wait, and nothing else. */
+    Urgency urgencyOf(Command command) {
         SessionInstance instance = command instanceof Command.Renewal renewal
                 ? byHandle.get(renewal.renewalHandle().number())
                 : null;
-        return instance == null || !instance.isOnTime(time.nanoTime());
+        return instance == null ? Urgency.NOW : instance.urgencyOfRenewal(time.nanoTime());
     }
 
     /** Replaces the handle of an instance; 0: none. */
@@ -222,9 +231,18 @@ final class SessionInstances {
             expectedIntervalNanos = isSeldom ? TimeUnit.MILLISECONDS.toNanos(next.millis()) : 0;
         }
 
-        /** Records a nudge: the cluster is waiting for the next check-in. */
-        void nudged() {
+        /** Records that the cluster or the client is waiting for the next check-in. */
+        void expectUrgentCheckIn() {
             expectedIntervalNanos = 0;
+        }
+
+        Urgency urgencyOfRenewal(long nowNanos) {
+            if (!isOnTime(nowNanos)) {
+                return Urgency.NOW;
+            }
+            return expectedIntervalNanos >= Urgency.ROUTINE_INTERVAL.toNanos()
+                    ? Urgency.routine(key.pool())
+                    : Urgency.SOON;
         }
 
         /** Whether a renewal comes when it is due, so that its response is not urgent. */

@@ -91,6 +91,17 @@ public final class MembershipReconciler {
         }
     }
 
+    /** Whether no step is left to take. */
+    public boolean isSettled() {
+        return isSettled(rosterHolder.replicated());
+    }
+
+    private boolean isSettled(Roster roster) {
+        return roster.isWritten()
+                && roster.memberInTransition().isEmpty()
+                && rosterHolder.addressChanges().nextUpdate(roster).isEmpty();
+    }
+
     private void runTick() {
         Roster roster = rosterHolder.replicated();
         boolean leads = status.get().role() == LogStatus.RaftRole.LEADER;
@@ -98,10 +109,7 @@ public final class MembershipReconciler {
             // The new leader finishes what this node started; JRaft may not report the end of it here.
             busy = false;
         }
-        if (!leads
-                || (roster.isWritten()
-                        && roster.memberInTransition().isEmpty()
-                        && rosterHolder.addressChanges().nextUpdate(roster).isEmpty())) {
+        if (!leads || isSettled(roster)) {
             return;
         }
         roster.memberInTransition()

@@ -2,6 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
@@ -79,7 +80,7 @@ public final class PeerStatusTracker {
 
     /**
      * Requests the status of the other nodes if it is due, and compares their logs with this node's; to be called
-     * several times a second.
+     * at least once a second.
      */
     public void tick() {
         requestIfOlderThan(INTERVAL_NANOS);
@@ -89,7 +90,7 @@ public final class PeerStatusTracker {
     private void requestIfOlderThan(long pauseNanos) {
         long now = time.nanoTime();
         long last = lastRound.get();
-        if (now - last >= pauseNanos && lastRound.compareAndSet(last, now)) {
+        if (Pace.isDue(now - last, pauseNanos) && lastRound.compareAndSet(last, now)) {
             others().stream()
                     .filter(clusterMember -> !isBackingOff(clusterMember.id(), now))
                     .forEach(clusterMember -> request(clusterMember));

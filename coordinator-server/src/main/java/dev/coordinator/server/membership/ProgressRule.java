@@ -1,6 +1,7 @@
 package dev.coordinator.server.membership;
 
 import com.google.common.collect.Comparators;
+import dev.coordinator.server.cluster.Pace;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -18,12 +19,16 @@ import java.util.stream.Stream;
  * to do better. A stalled node serves no clients. If it leads, it hands over; if that fails, it stops. The comparison
  * with the others keeps a cause that affects all nodes from moving the leader or stopping any node.
  *
- * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes.
+ * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes. A rest between two
+ * checks may hide a pause too. So it counts only for work that proves slow afterwards.
  */
 public final class ProgressRule {
 
     /** Interval of the calls of {@link #check}. */
-    public static final Duration PERIOD = Duration.ofMillis(100);
+    public static final Duration PERIOD = Pace.ALERT_PERIOD;
+
+    /** The same while the node rests. It must not rest while work {@linkplain #isWaiting lasts}. */
+    public static final Duration RESTING_PERIOD = Duration.ofMillis(500);
 
     private static final Duration MIN_LIMIT = Duration.ofSeconds(2);
 
@@ -42,6 +47,12 @@ public final class ProgressRule {
     private long promptNanos = MAX_PROMPT_NANOS;
     private long sinceStalledNanos = MAX_PROMPT_NANOS;
     private long handingOverNanos;
+
+    /**
+     * How much longer this node doesn't claim to be prompt, after work whose beginning it missed. If all disks are slow,
+     * a node that happened to see the first write sooner would otherwise take this one for healthy.
+     */
+    private long doubtNanos;
 
     /** What can hold a node up, in the order in which one is named: each can also cause those after it. */
     public enum StallCause {
@@ -63,6 +74,7 @@ public final class ProgressRule {
      * What a node observes at one check.
      *
      * @param elapsedNanos since the last check, by the clock
+     * @param hasRested whether the node planned to wait longer than {@link #PERIOD}
      * @param collectingNanos how much of that was garbage collection in a full heap
      * @param work by cause, a number for the work in progress; the same number again means that it has not ended
      * @param leading also while a hand-over is in progress
@@ -71,6 +83,7 @@ public final class ProgressRule {
      */
     public record ProgressSample(
             long elapsedNanos,
+            boolean hasRested,
             long collectingNanos,
             Map<StallCause, Long> work,
             boolean leading,
@@ -106,10 +119,14 @@ public final class ProgressRule {
 
     /** Takes the next observation, and decides. */
     public ProgressVerdict check(ProgressSample seen) {
-        long elapsed = Math.min(seen.elapsedNanos(), 2 * PERIOD.toNanos() + seen.collectingNanos());
+        long rested = seen.hasRested()
+                ? Math.max(0, Math.min(seen.elapsedNanos(), RESTING_PERIOD.toNanos()) - PERIOD.toNanos())
+                : 0;
+        long watched = Math.min(seen.elapsedNanos() - rested, 2 * PERIOD.toNanos() + seen.collectingNanos());
+        long elapsed = rested + watched;
         meters.forEach((cause, meter) -> {
             Long work = seen.work().get(cause);
-            meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), elapsed);
+            meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), watched, rested);
         });
         List<NodeInfo> healthy =
                 promptFor(stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos, seen);
@@ -118,6 +135,7 @@ public final class ProgressRule {
 
         boolean isPrompt = stalledBy.isEmpty() && own().noneMatch(StallMeter::isSlow);
         promptNanos = isPrompt ? Math.min(MAX_PROMPT_NANOS, promptNanos + elapsed) : 0;
+        doubtNanos = own().anyMatch(StallMeter::mayBeSlow) ? limitNanos / 2 : Math.max(0, doubtNanos - elapsed);
         sinceStalledNanos = stalledBy.isEmpty() ? Math.min(MAX_PROMPT_NANOS, sinceStalledNanos + elapsed) : 0;
         if (stalledBy.isEmpty() || !seen.leading()) {
             handingOverNanos = 0;
@@ -204,6 +222,11 @@ public final class ProgressRule {
         return stalledBy;
     }
 
+    /** Whether some work has lasted from the previous check to the last one, or was slow lately. */
+    public boolean isWaiting() {
+        return meters.values().stream().anyMatch(meter -> meter.waitNanos() > 0 || meter.totalNanos() > 0);
+    }
+
     /** Whether the next checks need reports of the peers. */
     public boolean needsPeers() {
         return meters.values().stream().anyMatch(meter -> meter.totalNanos() > 0);
@@ -221,6 +244,6 @@ public final class ProgressRule {
 
     /** What this node reports to the others. */
     public NodeInfo.NodeProgress progress() {
-        return new NodeInfo.NodeProgress(Duration.ofNanos(promptNanos), stalledBy.isPresent());
+        return new NodeInfo.NodeProgress(Duration.ofNanos(doubtNanos > 0 ? 0 : promptNanos), stalledBy.isPresent());
     }
 }

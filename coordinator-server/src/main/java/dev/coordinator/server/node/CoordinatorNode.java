@@ -126,7 +126,11 @@ public final class CoordinatorNode implements AutoCloseable {
                     configuration.pools().required(),
                     time);
             CommandPipeline commandPipeline = new CommandPipeline(
-                    ConfigurationMapper.admission(configuration), threads.completions(), nodeMetrics, time);
+                    ConfigurationMapper.admission(configuration),
+                    threads.completions(),
+                    threads.timer(),
+                    nodeMetrics,
+                    time);
             Ticker ticker = new Ticker(commandPipeline, threads.timer());
             ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig, time);
             RosterHolder rosterHolder = new RosterHolder(ConfigurationMapper.roster(configuration));
@@ -187,17 +191,25 @@ public final class CoordinatorNode implements AutoCloseable {
                         nodes,
                         changePublisher,
                         List.of(nodeMetrics.page(reads)),
+                        log.pace(),
                         time);
                 metricsRegistry.registerGauges(
                         () -> NodeMetrics.position(log.status()),
                         new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
-                List.<Runnable>of(
+                threads.atPace(
+                        log.pace(),
+                        List.of(
                                 commandPipeline::tick,
                                 membershipReconciler::tick,
                                 self::tick,
                                 reads::tick,
-                                peerStatusTracker::tick)
-                        .forEach(threads::every100Millis);
+                                webhooks::tick,
+                                peerStatusTracker::tick,
+                                () -> {
+                                    if (commandPipeline.hasLateBatch() || !membershipReconciler.isSettled()) {
+                                        log.pace().alert();
+                                    }
+                                }));
                 threads.everySecond(tls::reloadIfChanged);
                 threads.everySecond(api::report);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));

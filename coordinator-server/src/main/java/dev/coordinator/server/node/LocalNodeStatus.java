@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class LocalNodeStatus implements LocalNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalNodeStatus.class);
-
-    /** Free disk space is read once a second only, because that is expensive. */
-    private static final int TICKS_PER_DISK_CHECK = 10;
 
     private final RaftNode log;
     private final Path data;
@@ -41,8 +39,8 @@ final class LocalNodeStatus implements LocalNode {
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile DiskSpace diskSpace = new DiskSpace(0, 0);
 
-    /** Belongs to the executor's thread. */
-    private int ticks;
+    /** Belongs to the executor's thread. Finding it is expensive: Java reads the table of all mounts. */
+    private @Nullable FileStore store;
 
     /**
      * Uses the parts of a running node.
@@ -84,14 +82,12 @@ final class LocalNodeStatus implements LocalNode {
         }
     }
 
-    /** Refreshes the status; call it ten times a second. */
+    /** Refreshes the status; call it at the pace of the node. */
     void tick() {
         if (tickQueued.compareAndSet(false, true)) {
             executor.execute(() -> {
                 tickQueued.set(false);
-                if (ticks++ % TICKS_PER_DISK_CHECK == 0) {
-                    diskSpace = readDiskSpace();
-                }
+                diskSpace = readDiskSpace();
                 log.tick();
                 drainLeadershipTransfer.tick();
             });
@@ -100,7 +96,9 @@ final class LocalNodeStatus implements LocalNode {
 
     private DiskSpace readDiskSpace() {
         try {
-            FileStore store = Files.getFileStore(data);
+            if (store == null) {
+                store = Files.getFileStore(data);
+            }
             return new DiskSpace(store.getUsableSpace(), store.getTotalSpace());
         } catch (IOException failure) {
             return new DiskSpace(0, 0);

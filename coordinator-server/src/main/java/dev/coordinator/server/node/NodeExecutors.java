@@ -2,6 +2,7 @@ package dev.coordinator.server.node;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -24,10 +24,10 @@ final class NodeExecutors implements AutoCloseable {
     private static final int MAX_QUEUED_READS = 10_000;
     private static final int MAX_QUEUED_LINES = 10_000;
     private static final Duration LAST_LINES = Duration.ofMillis(500);
-    private static final long TICK_MILLIS = 100;
+    private static final Duration RESTING_PERIOD = Duration.ofSeconds(1);
     private static final long FILE_CHECK_MILLIS = 1_000;
 
-    private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
+    private final List<Runnable> fileChecks = new CopyOnWriteArrayList<>();
     private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer;
 
@@ -52,6 +52,8 @@ final class NodeExecutors implements AutoCloseable {
     NodeExecutors(Time time) {
         timer = time.newScheduler(named("timer"));
         files = time.newScheduler(named("files"));
+        var unused = files.scheduleWithFixedDelay(
+                () -> runAll(fileChecks), FILE_CHECK_MILLIS, FILE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ExecutorService lineWriter(String name) {
@@ -80,14 +82,14 @@ final class NodeExecutors implements AutoCloseable {
                 .build();
     }
 
-    /** Runs {@code task} every 100 ms. A failure is logged, and the next run follows. */
-    void every100Millis(Runnable task) {
-        every(TICK_MILLIS, task, timer);
+    /** Runs the tasks at the pace of the node; none may block. A failure is logged, and the next run follows. */
+    void atPace(Pace pace, List<Runnable> tasks) {
+        pace.every(timer, RESTING_PERIOD, () -> runAll(tasks));
     }
 
     /** Runs {@code task} every second; it may wait for a disk. A failure is logged, and the next run follows. */
     void everySecond(Runnable task) {
-        every(FILE_CHECK_MILLIS, task, files);
+        fileChecks.add(task);
     }
 
     /** Runs {@code ending} when the threads stop. */
@@ -95,18 +97,14 @@ final class NodeExecutors implements AutoCloseable {
         closeActions.add(ending);
     }
 
-    private void every(long millis, Runnable task, ScheduledExecutorService executor) {
-        periodicTasks.add(executor.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException failed) {
-                        LOG.error("event=review-failed", failed);
-                    }
-                },
-                millis,
-                millis,
-                TimeUnit.MILLISECONDS));
+    private static void runAll(List<Runnable> tasks) {
+        for (Runnable task : tasks) {
+            try {
+                task.run();
+            } catch (RuntimeException failed) {
+                LOG.error("event=review-failed", failed);
+            }
+        }
     }
 
     ScheduledExecutorService timer() {
@@ -135,7 +133,7 @@ final class NodeExecutors implements AutoCloseable {
 
     @Override
     public void close() {
-        periodicTasks.forEach(task -> task.cancel(false));
+        fileChecks.clear();
         closeActions.forEach(Runnable::run);
         timer.shutdownNow();
         files.shutdownNow();

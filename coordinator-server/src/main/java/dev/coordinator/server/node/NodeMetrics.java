@@ -124,13 +124,13 @@ final class NodeMetrics implements LogMetrics {
      * Counts the check-ins that are submitted to {@code next}. Renewals that wait for others on purpose aren't timed.
      */
     CommandSubmitter measure(CommandSubmitter next) {
-        return (quotaKey, command, urgent, commandCallback) -> {
+        return (quotaKey, command, urgency, commandCallback) -> {
             boolean counts = command instanceof Command.CheckIn || command instanceof Command.Renewal;
-            long since = urgent ? time.nanoTime() : UNTIMED;
+            long since = urgency.isNow() ? time.nanoTime() : UNTIMED;
             next.submit(
                     quotaKey,
                     command,
-                    urgent,
+                    urgency,
                     counts
                             ? new MeasuredCompletion(metricsRegistry.checkIns(), commandCallback, since, time)
                             : commandCallback);

@@ -21,7 +21,7 @@ final class WebhookFactory {
     private WebhookFactory() {}
 
     /**
-     * Starts them; they stop with {@code threads}.
+     * Opens them; they deliver once {@link Webhooks#tick} is called, and stop with {@code threads}.
      *
      * @throws ConfigurationException if a file that the configuration names can't be used
      */
@@ -42,7 +42,6 @@ final class WebhookFactory {
         metrics.registerGauges(
                 configuration.webhooks().stream().map(WebhookSettings::name).toList(), webhooks::statuses);
         threads.onClose(webhooks::close);
-        threads.every100Millis(webhooks::tick);
         threads.everySecond(webhooks::reloadFiles);
         return webhooks;
     }

@@ -26,6 +26,7 @@ final class CurrentLeader {
     private volatile long lastContactNanos;
     private volatile long changedNanos;
     private volatile Runnable knownListener = () -> {};
+    private volatile Runnable changeListener = () -> {};
 
     CurrentLeader(Time time) {
         this.time = time;
@@ -36,6 +37,11 @@ final class CurrentLeader {
     /** Calls {@code listener} on the apply thread whenever a leader becomes known. To be called once. */
     void onKnown(Runnable listener) {
         knownListener = listener;
+    }
+
+    /** Calls {@code listener} on the apply thread whenever a leader becomes known or is lost. To be called once. */
+    void onChange(Runnable listener) {
+        changeListener = listener;
     }
 
     Optional<PeerId> current() {
@@ -72,6 +78,7 @@ final class CurrentLeader {
             changedNanos = lastContactNanos;
             notifyAll();
         }
+        changeListener.run();
         if (now.isPresent()) {
             knownListener.run();
         }

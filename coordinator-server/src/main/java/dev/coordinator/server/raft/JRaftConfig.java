@@ -35,6 +35,19 @@ final class JRaftConfig {
      */
     private static final int MAX_NEW_VOTER_LAG = 100;
 
+    /**
+     * Heartbeats are most of what an idle node does, and JRaft's default is ten. With four, a follower that has only lost
+     * its connection would take the leader for dead, see {@link FastFailureDetector}.
+     */
+    private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 5;
+
+    /**
+     * Share of the election timeout after which a leader without responses steps down. JRaft's default of 90 % protects
+     * reads under a leader lease, which this server doesn't make. The last tenth makes up for the rarer heartbeats: a
+     * leader survives the same pauses as with JRaft's defaults.
+     */
+    private static final int LEADER_PATIENCE_PERCENT = 100;
+
     private static final int CALLBACK_THREADS = 6;
     private static final int TIMER_THREADS = 3;
     private static final int MILLIS_PER_SECOND = 1000;
@@ -52,6 +65,7 @@ final class JRaftConfig {
         options.setElectionTimeoutMs(Math.toIntExact(settings.electionTimeout().toMillis()));
         options.setSnapshotIntervalSecs(
                 Math.toIntExact(settings.snapshotInterval().toMillis() / MILLIS_PER_SECOND));
+        options.setLeaderLeaseTimeRatio(LEADER_PATIENCE_PERCENT);
         options.setCatchupMargin(MAX_NEW_VOTER_LAG);
         options.setApplyTaskMode(ApplyTaskMode.NonBlocking);
         // Membership changes use this server's own authenticated API.
@@ -67,6 +81,7 @@ final class JRaftConfig {
         options.setSyncMeta(true);
         options.setEnableLogEntryChecksum(true);
         options.setOpenStatistics(false);
+        options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
         options.setDisruptorBufferSize(RING_SIZE);
         options.setMaxLogsInMemoryBytes(MAX_BUFFERED_BYTES);
         options.setMaxReplicatorInflightMsgs(MAX_REQUESTS_IN_FLIGHT);

@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.ProgressSample;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,7 +27,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -33,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Thread that observes this node for the {@link ProgressRule} and carries out its verdicts. It takes no lock and uses
- * no disk, because any of them may be what holds the node up.
+ * Thread that observes this node for the {@link ProgressRule} and carries out its verdicts. It uses no disk and no lock of
+ * the log, because any of them may be what holds the node up.
  */
 final class ProgressMonitor {
 
@@ -58,12 +59,14 @@ final class ProgressMonitor {
     private final Deque<Long> appliedLately = new ArrayDeque<>();
     private final ProgressRule rule;
     private final Subject subject;
+    private final Pace pace;
     private final Time time;
 
     private volatile Consumer<Boolean> listener = isStalled -> {};
     private volatile NodeInfo.NodeProgress progress;
     private volatile Duration electionDelay = Duration.ZERO;
     private long lastCheckNanos;
+    private boolean isResting;
     private long checkCount;
     private long probeRound;
 
@@ -93,7 +96,9 @@ final class ProgressMonitor {
     private record PeerReport(NodeInfo info, long askedAtCheck) {}
 
     /** @param sources by cause, the number of the work in progress, see {@link WorkMarker} */
-    ProgressMonitor(Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources, Time time) {
+    ProgressMonitor(
+            Duration electionTimeout, Subject subject, Map<StallCause, LongSupplier> sources, Pace pace, Time time) {
+        this.pace = pace;
         this.time = time;
         this.subject = subject;
         this.checks = time.newScheduler(NonRejectingExecutors.threadFactory("raft-progress"));
@@ -102,11 +107,9 @@ final class ProgressMonitor {
         work.putAll(sources);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.
     void start() {
         lastCheckNanos = time.nanoTime();
-        long period = ProgressRule.PERIOD.toNanos();
-        checks.scheduleWithFixedDelay(this::checkGuarded, period, period, TimeUnit.NANOSECONDS);
+        pace.every(checks, ProgressRule.RESTING_PERIOD, this::checkGuarded);
     }
 
     /** Adds an executor whose tasks never block; if one does, this node is held up. */
@@ -145,8 +148,10 @@ final class ProgressMonitor {
         List<ClusterMember> voters = subject.otherVoters();
         List<NodeInfo> peers = currentPeers(voters);
         Optional<StallCause> before = rule.stalledBy();
+        Map<StallCause, Long> current = workInProgress();
         ProgressVerdict verdict = rule.check(
-                new ProgressSample(elapsed, collecting, workInProgress(), subject.isLeading(), voters.size(), peers));
+                new ProgressSample(elapsed, isResting, collecting, current, subject.isLeading(), voters.size(), peers));
+        setPace(current.keySet());
         progress = rule.progress();
         electionDelay = rule.electionDelay();
         if (before.isPresent() != rule.stalledBy().isPresent()) {
@@ -157,6 +162,16 @@ final class ProgressMonitor {
             voters.forEach(voter ->
                     subject.poll(voter, POLL_TIMEOUT, info -> reports.put(voter.id(), new PeerReport(info, check))));
         }
+    }
+
+    /** Work in progress is nearly always done at the next check. A probe of the threads is always in progress. */
+    private void setPace(Set<StallCause> working) {
+        if (rule.isWaiting()) {
+            pace.alert();
+        } else if (!working.equals(Set.of(StallCause.THREADS))) {
+            pace.alertFor(ProgressRule.PERIOD.dividedBy(2));
+        }
+        isResting = pace.isResting();
     }
 
     private Map<StallCause, Long> workInProgress() {

@@ -17,6 +17,7 @@ import com.google.common.base.Throwables;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
@@ -68,7 +69,7 @@ public final class RaftNode implements ReplicatedLog {
 
     private static final Duration NODE_INFO_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Longer than the interval of {@link #tick}, so that the election timer does not fire between two calls. */
+    /** Longer than the interval of {@link #tick} on a drained node, which never rests, so that the election timer does not fire between two calls. */
     private static final long MIN_DRAINING_TIMEOUT_MILLIS = 500;
 
     private final DataDirectory directory;
@@ -79,6 +80,7 @@ public final class RaftNode implements ReplicatedLog {
     private final FatalErrorLatch fatalErrorLatch;
     private final PendingEntries pending;
     private final CurrentLeader currentLeader;
+    private final Pace pace;
     private final RaftExecutors executors = new RaftExecutors();
     private final VerifyingStorageFactory storage;
     private final JRaftNodeOptions options;
@@ -111,7 +113,9 @@ public final class RaftNode implements ReplicatedLog {
             Time time) {
         this.time = time;
         this.directory = directory;
+        pace = new Pace(time);
         currentLeader = new CurrentLeader(time);
+        currentLeader.onChange(pace::alert);
         peerAddressResolver = new PeerAddressResolver(rosterHolder);
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
         rosterFile = new RosterFile(directory.roster(), rosterHolder);
@@ -126,7 +130,7 @@ public final class RaftNode implements ReplicatedLog {
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
         stateMachine = new JRaftStateMachineAdapter(
                 self, consumer, fatalErrorLatch, currentLeader, executors.snapshots(), snapshotTrigger, meter, time);
-        sampler = new StatusSampler(node, storage, time);
+        sampler = new StatusSampler(node, storage, pace, time);
         peers = new RaftPeerTransport(
                 settings.clusterId(),
                 name,
@@ -158,11 +162,13 @@ public final class RaftNode implements ReplicatedLog {
                         StallCause.APPLY, stateMachine.work()::current,
                         StallCause.BACKLOG, sampler.backlog()::current,
                         StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE),
+                pace,
                 time);
         progressMonitor.watch(sampler.executor());
         drainingTimeoutMillis = Math.toIntExact(
                 Math.max(MIN_DRAINING_TIMEOUT_MILLIS, settings.electionTimeout().toMillis()));
         rosterHolder.setListener(() -> {
+            pace.alert();
             executors.snapshots().execute(rosterFile::saveIfNewer);
             executors.requests().execute(() -> server.disconnectFormerNodes(false));
         });
@@ -201,6 +207,11 @@ public final class RaftNode implements ReplicatedLog {
                 throw failed;
             }
         }
+    }
+
+    /** The pace of this node's periodic checks. It is alert whenever leader or roster change, or work is slow. */
+    public Pace pace() {
+        return pace;
     }
 
     /** The transport to the other nodes. */
@@ -244,6 +255,7 @@ public final class RaftNode implements ReplicatedLog {
      */
     public void setDraining(boolean isDraining) {
         draining = isDraining;
+        pace.alert();
     }
 
     /** Whether this node is being drained. */
@@ -252,12 +264,15 @@ public final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Runs periodic work; to be called ten times a second, on a thread that may block. While there has been no leader
+     * Runs periodic work; to be called at the {@link #pace}, on a thread that may block. While there has been no leader
      * for a short time, this connects to the other nodes: a candidate waits only briefly for each, and a first
      * handshake takes longer.
      */
     public void tick() {
         if (!stopping) {
+            if (draining || leader().isEmpty()) {
+                pace.alert();
+            }
             postponeElectionIfDraining();
             if (currentLeader.isStable() && !mayHaveOutdatedRoster()) {
                 server.disconnectFormerNodes(true);
@@ -422,7 +437,11 @@ public final class RaftNode implements ReplicatedLog {
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
         initialize(diagnosis);
-        node.addReplicatorStateListener(new PeerConnectivityLogger(this::sendRoster));
+        ReadIndexScanner.stop(node);
+        node.addReplicatorStateListener(new PeerConnectivityLogger(peer -> {
+            pace.alert();
+            sendRoster(peer);
+        }));
         directory.markStarted();
         RaftRpcHandlers.register(
                 server,

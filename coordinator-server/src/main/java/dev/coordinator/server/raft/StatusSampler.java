@@ -3,39 +3,41 @@ package dev.coordinator.server.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.State;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
+import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.time.Time;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Samples ten times a second the status that JRaft only provides under the lock of its node.
+ * Samples periodically the status that JRaft only provides under the lock of its node.
  *
  * <p>That lock is held during elections, and while term and vote are synced to a disk that may hang; callers that read
  * the status must not wait for either.
  */
 final class StatusSampler {
 
-    private static final long PERIOD_MILLIS = 100;
-
     private final ScheduledExecutorService executor;
     private final Node node;
+    private final Pace pace;
     private final VerifyingStorageFactory storage;
     private final ApplyBacklog backlog = new ApplyBacklog();
+    private boolean isResting;
     private volatile Sample latest = new Sample(0, 0, 0, Optional.empty());
 
-    StatusSampler(Node node, VerifyingStorageFactory storage, Time time) {
+    StatusSampler(Node node, VerifyingStorageFactory storage, Pace pace, Time time) {
+        this.pace = pace;
         this.node = node;
         this.storage = storage;
         this.executor = time.newScheduler(NonRejectingExecutors.threadFactory("raft-status"));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Runs until the executor is shut down.
     void start() {
-        executor.scheduleWithFixedDelay(this::sample, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        executor.execute(this::sample);
+        pace.every(executor, ProgressRule.RESTING_PERIOD, this::sample);
     }
 
     /** The thread that samples. It is held up as long as the lock of the JRaft node is. */
@@ -56,7 +58,11 @@ final class StatusSampler {
         try {
             latest =
                     new Sample(storage.term(), node.getLastCommittedIndex(), node.getLastLogIndex(), reachableVoters());
-            backlog.observe(latest.committedIndex(), node.getLastAppliedLogIndex());
+            backlog.observe(latest.committedIndex(), node.getLastAppliedLogIndex(), isResting);
+            if (backlog.isBehind()) {
+                pace.alert();
+            }
+            isResting = pace.isResting();
         } catch (IllegalStateException inactive) {
             return;
         }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     private final Object lock = new Object();
     private final CommandQueue commandQueue;
+    private final BatchTimer batchTimer;
+    private final RecentlyChangedPools recentlyChanged;
     private final LeaderClock clock;
     private final Executor callbackExecutor;
     private final Time time;
@@ -83,11 +86,19 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      *
      * @param callbackExecutor runs the callbacks of commands that failed or were completed by another node, in order; must
      *     never reject a task, nor run it on the calling thread
-     * @param time its monotonic clock advances cluster time; its wall clock is for display only
+     * @param timer ends the wait of commands that are not urgent
+     * @param time its monotonic clock advances cluster time; no decision depends on its wall clock
      * @param metrics records the batches of this node while it is the leader
      */
-    public CommandPipeline(AdmissionPolicy admissionPolicy, Executor callbackExecutor, LogMetrics metrics, Time time) {
+    public CommandPipeline(
+            AdmissionPolicy admissionPolicy,
+            Executor callbackExecutor,
+            ScheduledExecutorService timer,
+            LogMetrics metrics,
+            Time time) {
         this.commandQueue = new CommandQueue(admissionPolicy);
+        this.batchTimer = new BatchTimer(timer, this::sendWaitingCommands, time);
+        this.recentlyChanged = new RecentlyChangedPools(time);
         this.clock = new LeaderClock(time);
         this.callbackExecutor = callbackExecutor;
         this.time = time;
@@ -112,7 +123,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     }
 
     @Override
-    public void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback commandCallback) {
+    public void submit(QuotaKey quotaKey, Command command, Urgency urgency, CommandCallback commandCallback) {
         PendingCommand pendingCommand = PendingCommand.of(quotaKey, command, commandCallback);
         if (stalled) {
             pendingCommand.failed(CommandFailure.NODE_STALLED);
@@ -122,7 +133,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         synchronized (lock) {
             admitted = commandQueue.hasRoomFor(pendingCommand);
             if (admitted) {
-                enqueue(pendingCommand, urgent);
+                enqueue(pendingCommand, isRoutineUnsuitable(urgency) ? Urgency.SOON : urgency);
                 dispatch();
             }
         }
@@ -204,17 +215,56 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             if (batch.stream().noneMatch(commandQueue::hasRoomFor)) {
                 return ForwardStatus.OVERLOADED;
             }
-            batch.forEach(pendingCommand -> enqueue(pendingCommand, urgent));
+            batch.forEach(pendingCommand -> enqueue(pendingCommand, urgent ? Urgency.NOW : Urgency.SOON));
             dispatch();
             return ForwardStatus.ACCEPTED;
         }
     }
 
-    private void enqueue(PendingCommand pendingCommand, boolean urgent) {
+    /** Without a leader, the client should soon try another node. After a change, its instance may have to act. */
+    private boolean isRoutineUnsuitable(Urgency urgency) {
+        if (urgency.pool().isEmpty()) {
+            return false;
+        }
+        if (!(leaderRoute instanceof LeaderRoute.Local)) {
+            updateRoute();
+        }
+        return leaderRoute.equals(LeaderRoute.UNKNOWN)
+                || recentlyChanged.contains(urgency.pool().get());
+    }
+
+    private void enqueue(PendingCommand pendingCommand, Urgency urgency) {
         if (commandQueue.isEmpty()) {
             queuedSinceNanos = time.nanoTime();
         }
-        commandQueue.add(pendingCommand, urgent);
+        commandQueue.add(pendingCommand, urgency);
+        if (!urgency.isNow()) {
+            batchTimer.fireWithin(urgency.period(), leaderRoute instanceof LeaderRoute.Local);
+        }
+    }
+
+    private void sendWaitingCommands() {
+        synchronized (lock) {
+            batchTimer.cancel();
+            commandQueue.markDue();
+            dispatch();
+        }
+    }
+
+    /**
+     * Ends the wait of routine renewals of the pools that have changed. An instance learns from its response that it is
+     * asked to stop, or that it is the successor.
+     */
+    void poolsChanged(List<Change> changes) {
+        if (changes.isEmpty()) {
+            return;
+        }
+        synchronized (lock) {
+            recentlyChanged.add(changes);
+            if (commandQueue.markUrgentIfChanged(changes)) {
+                dispatch();
+            }
+        }
     }
 
     /**
@@ -264,7 +314,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             leadership
                     .initialCommand()
                     .map(command -> PendingCommand.of(QuotaKey.LEADER, command, CommandCallback.IGNORED))
-                    .ifPresent(command -> enqueue(command, true));
+                    .ifPresent(command -> enqueue(command, Urgency.NOW));
             if (log != null) {
                 appendNextBatch(local);
                 dispatch();
@@ -296,13 +346,12 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     }
 
     /**
-     * Sends queued commands where possible, looks for a new leader if necessary, and ends batches whose outcome was
-     * never reported. To be called ten times a second.
+     * Looks for a new leader if necessary, and ends batches whose outcome was never reported. To be called once a second,
+     * and ten times a second after a change of leader and while {@link #hasLateBatch}.
      */
     public void tick() {
         long now = time.nanoTime();
         synchronized (lock) {
-            commandQueue.markDue();
             dispatch();
             if (log != null
                     && leaderRoute instanceof LeaderRoute.Local local
@@ -312,6 +361,14 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             endLostForwards(now);
         }
         peerMessageHandler.expirePartialResponses(now);
+    }
+
+    /** Whether this node leads, and a batch has been in its log from one {@link #tick} to the next. */
+    public boolean hasLateBatch() {
+        synchronized (lock) {
+            return leaderRoute instanceof LeaderRoute.Local local
+                    && local.inFlightBatches().isOldestLate();
+        }
     }
 
     /**
@@ -347,6 +404,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     @Override
     public void applied(AppliedEntry entry) {
+        poolsChanged(entry.changes());
         if (entry.batch().isPresent()) {
             applied(entry, entry.batch().get());
         } else {
@@ -367,11 +425,15 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         List<Change> urgent =
                 changes.stream().filter(Change::needsImmediateCheckIn).toList();
         boolean announced = !urgent.isEmpty() && urgent.size() <= MAX_ANNOUNCED;
+        // An announcement ends the long poll of a successor. Any other ends when its node has applied the change.
+        boolean followersNeedEntry = announced
+                ? urgent.stream().anyMatch(change -> change.kind() != Change.ChangeKind.DESIGNATED)
+                : !changes.isEmpty();
         Optional<PeerTransport> others;
         synchronized (lock) {
             lastAppliedTime = entry.time();
             batch.route().inFlightBatches().applied(batch);
-            if ((batch.isAwaitedByFollowers() || !(announced || changes.isEmpty()))
+            if ((batch.isAwaitedByFollowers() || followersNeedEntry)
                     && leaderRoute instanceof LeaderRoute.Local local) {
                 local.routeState().markCommitNotifyPending();
             }

@@ -1,8 +1,10 @@
 package dev.coordinator.server.replication;
 
+import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
@@ -11,8 +13,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,7 @@ final class CommandQueue {
     private final Deque<SenderQueue> turns = new ArrayDeque<>();
     private final QueueUsage directUsage = new QueueUsage(0, 0);
     private final QueueUsage forwardedUsage = new QueueUsage(0, 0);
+    private Set<PoolName> poolsOfRoutineRenewals = new HashSet<>();
     private boolean hasUrgent;
     private boolean isDue;
 
@@ -101,9 +106,9 @@ final class CommandQueue {
         return limits.admits(pendingCommand.command(), usageOfClass(quotaKey), usageOfSender(quotaKey));
     }
 
-    /** @param urgent whether a caller waits for the result */
-    void add(PendingCommand pendingCommand, boolean urgent) {
-        hasUrgent |= urgent;
+    void add(PendingCommand pendingCommand, Urgency urgency) {
+        hasUrgent |= urgency.isNow();
+        urgency.pool().ifPresent(poolsOfRoutineRenewals::add);
         SenderQueue senderQueue = senderQueues.computeIfAbsent(pendingCommand.quotaKey(), SenderQueue::new);
         if (senderQueue.queue.isEmpty()) {
             turns.add(senderQueue);
@@ -122,6 +127,14 @@ final class CommandQueue {
         return hasUrgent;
     }
 
+    /** Marks the queue as urgent if it has a routine renewal of a pool that has changed. Returns whether it has. */
+    boolean markUrgentIfChanged(List<Change> changes) {
+        boolean isConcerned = !poolsOfRoutineRenewals.isEmpty()
+                && changes.stream().anyMatch(change -> poolsOfRoutineRenewals.contains(change.pool()));
+        hasUrgent |= isConcerned;
+        return isConcerned;
+    }
+
     /** Marks everything in the queue as having waited long enough. */
     void markDue() {
         isDue = !isEmpty();
@@ -136,6 +149,9 @@ final class CommandQueue {
         if (isEmpty()) {
             hasUrgent = false;
             isDue = false;
+            if (!poolsOfRoutineRenewals.isEmpty()) {
+                poolsOfRoutineRenewals = new HashSet<>(); // Clearing would keep the size of the largest batch.
+            }
         }
     }
 

@@ -93,7 +93,7 @@ sealed interface LeaderRoute {
     final class InFlightBatches {
 
         /**
-         * Number of checks, ten per second, after which a batch is overdue. Checks are counted instead of time, because
+         * Number of checks, ten per second once it is late, after which a batch is overdue. Checks are counted instead of time, because
          * a clock continues while the process is frozen.
          */
         static final int OVERDUE_CHECKS = 300;
@@ -111,7 +111,7 @@ sealed interface LeaderRoute {
 
         /**
          * Counts one check. Returns whether to append an empty entry, to find out what happened to the oldest batch:
-         * the quorum may be slow, or the callback lost. To be called ten times a second.
+         * the quorum may be slow, or the callback lost. To be called at the node's pace.
          */
         boolean checkOverdue() {
             if (batches.isEmpty()) {
@@ -119,6 +119,11 @@ sealed interface LeaderRoute {
             }
             oldestBatchChecks++;
             return oldestBatchChecks % OVERDUE_CHECKS == 0;
+        }
+
+        /** Whether the oldest batch was here at the last two checks. */
+        boolean isOldestLate() {
+            return oldestBatchChecks > 1;
         }
 
         /** @throws IllegalStateException if the log has lost the callback of an earlier batch; this node must stop */

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timer of the leader: appends a tick to the log at the next deadline of any pool, and at least once a second while a
- * deadline is pending. So cluster time advances even without check-ins.
+ * Timer of the leader: appends a tick to the log at the next deadline of any pool, and after a second without an entry
+ * while a deadline is pending. So cluster time advances even without check-ins.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -22,6 +22,8 @@ public final class Ticker implements ReplicaListener {
     private @Nullable ScheduledFuture<?> scheduled;
     private ClusterTime due = ClusterTime.NEVER;
     private ClusterTime firesAt = ClusterTime.NEVER;
+    private ClusterTime lastEntry = ClusterTime.ZERO;
+    private boolean isLeader;
     private long round;
 
     /**
@@ -35,13 +37,25 @@ public final class Ticker implements ReplicaListener {
     }
 
     @Override
-    public void applied(AppliedEntry entry) {
-        setNextDue(entry.nextDue());
+    public synchronized void applied(AppliedEntry entry) {
+        lastEntry = entry.time();
+        if (isLeader) {
+            setNextDue(entry.nextDue());
+        }
     }
 
     @Override
-    public void leadershipGained(Leadership leadership) {
+    public synchronized void leadershipGained(Leadership leadership) {
+        isLeader = true;
+        lastEntry = leadership.time();
         setNextDue(leadership.nextDue());
+    }
+
+    @Override
+    public synchronized void leadershipLost() {
+        isLeader = false;
+        firesAt = ClusterTime.NEVER;
+        setNextDue(Optional.empty());
     }
 
     synchronized void setNextDue(Optional<ClusterTime> next) {
@@ -74,8 +88,14 @@ public final class Ticker implements ReplicaListener {
         if (due.equals(ClusterTime.NEVER)) {
             return;
         }
+        ClusterTime now = commandPipeline.estimatedTime();
+        long untilNeeded = Math.min(due.millisSince(now), MAX_MILLIS - now.millisSince(lastEntry));
+        if (untilNeeded > 0) { // Another entry has advanced the time, or moved the deadline.
+            schedule(now, Math.min(MAX_MILLIS, untilNeeded));
+            return;
+        }
         // The next deadline is known when the tick has been applied; until then once a second is enough.
-        schedule(commandPipeline.estimatedTime(), MAX_MILLIS);
+        schedule(now, MAX_MILLIS);
         commandPipeline.appendTick();
     }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Webhooks implements AutoCloseable {
 
-    /** A new leader repeats the deliveries of up to this period. */
+    /** A new leader repeats the deliveries of up to this period, and of one more second while the node rests. */
     private static final long REPORT_INTERVAL_SECONDS = 2;
 
     /**

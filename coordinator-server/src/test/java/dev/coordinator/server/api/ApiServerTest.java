@@ -14,6 +14,7 @@ import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.testing.FullTier;
@@ -158,6 +159,7 @@ final class ApiServerTest {
                         node.nodes.nodes(node.log),
                         ChangePublisher.open(taken, node.time),
                         List.of(),
+                        new Pace(node.time),
                         node.time))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("the API can't listen on 127.0.0.1:" + node.server.port() + ": ")

@@ -13,10 +13,12 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,10 +34,12 @@ final class HttpLongPollTest {
 
     private static final String A = "/v1/pools/orders/instances/a:checkIn";
     private static final String B = "/v1/pools/orders/instances/b:checkIn";
+    private static final String C = "/v1/pools/orders/instances/c:checkIn";
     private static final String WAIT = "?wait=60s";
 
     private TestNode node;
     private HttpNode http;
+    private int sequenceOfC = 1;
 
     @BeforeEach
     void start() throws Exception {
@@ -60,11 +64,11 @@ final class HttpLongPollTest {
     @Test
     void onlyALongWaitLetsACheckInShareACommit() throws Exception {
         http.post("/v1/pools/one/instances/a:checkIn" + WAIT);
-        assertThat(node.log.wasUrgent).isFalse();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
         http.post("/v1/pools/two/instances/a:checkIn?wait=1s");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
         http.post("/v1/pools/three/instances/a:checkIn");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
     }
 
     @Test
@@ -74,6 +78,42 @@ final class HttpLongPollTest {
 
         assertThat(text(response, "role")).isEqualTo("ROLE_STANDBY");
         assertThat(number(response, "nextCheckInMs")).isLessThanOrEqualTo(33_000 - 200);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void onlyTheCheckInAfterAQuietLongPollOfTheSameInstanceIsRoutine() throws Exception {
+        quietPoll();
+        http.post("/v1/pools/other/instances/c:checkIn" + WAIT);
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
+
+        quietPoll();
+        assertThat(urgencyOfLongPoll("")).isEqualTo(Urgency.routine(new PoolName("orders")));
+        assertThat(urgencyOfLongPoll("")).isEqualTo(Urgency.SOON);
+
+        quietPoll();
+        node.time.advance(Duration.ofMillis(1_001));
+        assertThat(urgencyOfLongPoll("")).as("after a gap").isEqualTo(Urgency.SOON);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void changedReportAfterAQuietLongPollIsCommittedAtOnce() throws Exception {
+        quietPoll();
+        assertThat(urgencyOfLongPoll(", \"electable\": false")).isEqualTo(Urgency.NOW);
+
+        quietPoll();
+        assertThat(urgencyOfLongPoll(", \"holdingEpoch\": 99")).isEqualTo(Urgency.NOW);
+    }
+
+    private void quietPoll() throws Exception {
+        http.post(C + "?wait=10ms", "{\"incarnation\": 7, \"seq\": " + ++sequenceOfC + "}");
+    }
+
+    /** The check-in has a stale sequence number, so that its response doesn't wait. */
+    private Urgency urgencyOfLongPoll(String moreFields) throws Exception {
+        http.post(C + WAIT, "{\"incarnation\": 7, \"seq\": 1" + moreFields + "}");
+        return node.log.lastUrgency;
     }
 
     @Test
@@ -112,10 +152,10 @@ final class HttpLongPollTest {
         waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         http.post(B + WAIT);
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
 
         http.post(B + WAIT, "{\"holdingEpoch\": \"0\"}");
-        assertThat(node.log.wasUrgent).isFalse();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
     }
 
     @Test
@@ -139,7 +179,7 @@ final class HttpLongPollTest {
         assertThat(called.has("primary")).isFalse();
         assertThat(number(called, "nextCheckInMs")).isEqualTo(50);
         http.post(B + "?wait=5s", "{\"holdingEpoch\": \"99\"}");
-        assertThat(node.log.wasUrgent).isTrue();
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.NOW);
     }
 
     @Test

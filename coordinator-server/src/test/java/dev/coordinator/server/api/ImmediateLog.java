@@ -15,6 +15,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** Of the last command. */
-    volatile boolean wasUrgent;
+    volatile Urgency lastUrgency = Urgency.NOW;
 
     /** Of the node. Cluster time is apart from it: see {@link #pass}. */
     final ManualTime time = new ManualTime();
@@ -115,8 +116,8 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     @Override
-    public void submit(QuotaKey quotaKey, Command command, boolean urgent, CommandCallback commandCallback) {
-        wasUrgent = urgent;
+    public void submit(QuotaKey quotaKey, Command command, Urgency urgency, CommandCallback commandCallback) {
+        lastUrgency = urgency;
         Optional<CommandFailure> fails;
         synchronized (this) {
             fails = commandFailure;

@@ -9,6 +9,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.CheckpointWrite;
@@ -42,15 +43,16 @@ final class JobFindingsTest {
     }
 
     private void raiseRules() {
-        node.log.submit(new QuotaKey("test"), new Command.RaiseRules(RulesVersion.V3), true, new CommandCallback() {
-            @Override
-            public void completed(long logIndex, CommandResult result) {}
+        node.log.submit(
+                new QuotaKey("test"), new Command.RaiseRules(RulesVersion.V3), Urgency.NOW, new CommandCallback() {
+                    @Override
+                    public void completed(long logIndex, CommandResult result) {}
 
-            @Override
-            public void failed(CommandFailure failure) {
-                throw new AssertionError(failure);
-            }
-        });
+                    @Override
+                    public void failed(CommandFailure failure) {
+                        throw new AssertionError(failure);
+                    }
+                });
     }
 
     @AfterEach

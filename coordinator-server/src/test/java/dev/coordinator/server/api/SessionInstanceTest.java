@@ -7,6 +7,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.NudgeDispatcher.InstanceKey;
 import dev.coordinator.server.api.SessionInstances.SessionInstance;
+import dev.coordinator.server.replication.Urgency;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +46,7 @@ final class SessionInstanceTest {
     @Test
     void checkInAfterANudgeIsNotDelayed() {
         instance.checkInAnswered(ANSWERED, new NextCheckIn(30_000, false));
-        instance.nudged();
+        instance.expectUrgentCheckIn();
 
         assertThat(isOnTimeAfter(30_000)).isFalse();
     }
@@ -60,6 +61,18 @@ final class SessionInstanceTest {
     @Test
     void firstCheckInIsNotRoutine() {
         assertThat(isOnTimeAfter(0)).isFalse();
+    }
+
+    @Test
+    void onlyAtALongIntervalARenewalWaitsHalfASecond() {
+        long later = ANSWERED + Duration.ofSeconds(15).toNanos();
+
+        instance.checkInAnswered(ANSWERED, new NextCheckIn(15_000, false));
+        assertThat(instance.urgencyOfRenewal(later)).isEqualTo(Urgency.routine(new PoolName("p")));
+        assertThat(instance.urgencyOfRenewal(ANSWERED)).isEqualTo(Urgency.NOW);
+
+        instance.checkInAnswered(ANSWERED, new NextCheckIn(14_999, false));
+        assertThat(instance.urgencyOfRenewal(later)).isEqualTo(Urgency.SOON);
     }
 
     private boolean isOnTimeAfter(long millis) {

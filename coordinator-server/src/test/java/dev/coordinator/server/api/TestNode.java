@@ -15,6 +15,7 @@ import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.server.api.ApiServer.ApiSecurity;
 import dev.coordinator.server.api.ApiServer.ApiServerConfig;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.tls.ListenerTls;
@@ -119,6 +120,7 @@ final class TestNode implements AutoCloseable {
                 List.of(new LocalRoute(
                         "/metrics",
                         (accept, callback) -> callback.accept(new LocalRoute.Page(200, "text/plain", "up 1\n")))),
+                new Pace(time),
                 time);
         this.port = server.port();
         this.channel = connect();

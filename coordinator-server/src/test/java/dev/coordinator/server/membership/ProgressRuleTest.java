@@ -82,12 +82,56 @@ final class ProgressRuleTest {
         long minute = Duration.ofMinutes(1).toNanos();
         Map<StallCause, Long> writing = Map.of(StallCause.DISK, 1L, StallCause.COMMIT, 1L);
         for (int pause = 0; pause < 3; pause++) {
-            assertThat(rule.check(new ProgressSample(minute, 0, writing, true, 2, HEALTHY)))
+            assertThat(rule.check(new ProgressSample(minute, false, 0, writing, true, 2, HEALTHY)))
                     .isEqualTo(new ProgressVerdict.Carry());
         }
 
-        assertThat(rule.check(new ProgressSample(minute, minute, writing, true, 2, HEALTHY)))
+        assertThat(rule.check(new ProgressSample(minute, false, minute, writing, true, 2, HEALTHY)))
                 .isInstanceOf(ProgressVerdict.HandOver.class);
+    }
+
+    /** The work may have begun just after the last check before the rest. */
+    @ParameterizedTest
+    @EnumSource(StallCause.class)
+    void restDoesNotDelayTheHandOver(StallCause cause) {
+        long rest = ProgressRule.RESTING_PERIOD.toNanos();
+        repeat(2, new ProgressSample(rest, true, 0, Map.of(cause, 1L), true, 2, HEALTHY));
+        assertThat(rule.isWaiting()).isTrue();
+
+        List<ProgressVerdict> verdicts = hold(cause, 11, true, 2, HEALTHY);
+
+        assertThat(verdicts.subList(0, 10)).containsOnly(new ProgressVerdict.Carry());
+        assertThat(verdicts).last().isInstanceOf(ProgressVerdict.HandOver.class);
+    }
+
+    /** All disks are slow, and the leader saw the first write half a second sooner. */
+    @Test
+    void nodeThatMissedTheBeginningOfAWriteDoesNotClaimToBePromptForASecond() {
+        Map<StallCause, Long> writing = Map.of(StallCause.DISK, 1L);
+        rule.check(new ProgressSample(ProgressRule.RESTING_PERIOD.toNanos(), true, 0, writing, false, 2, HEALTHY));
+        assertThat(rule.progress().promptFor()).isPositive();
+
+        rule.check(new ProgressSample(CHECK_NANOS, false, 0, writing, false, 2, HEALTHY));
+        idle(9);
+        assertThat(rule.progress().promptFor()).isZero();
+
+        idle(1);
+        assertThat(rule.progress().promptFor()).isGreaterThan(Duration.ofMinutes(1));
+    }
+
+    /** A machine that is paused again and again: each time, the checks continue a little sooner than the work. */
+    @ParameterizedTest
+    @EnumSource(StallCause.class)
+    void pausesOfARestingMachineDoNotAddUp(StallCause cause) {
+        long pause = Duration.ofSeconds(3).toNanos();
+        for (long piece = 1; piece <= 100; piece++) {
+            Map<StallCause, Long> working = Map.of(cause, piece);
+            repeat(2, new ProgressSample(pause, true, 0, working, true, 2, HEALTHY));
+            repeat(2, new ProgressSample(CHECK_NANOS, false, 0, working, true, 2, HEALTHY));
+
+            assertThat(rule.needsPeers()).isFalse();
+            assertThat(rule.stalledBy()).isEmpty();
+        }
     }
 
     @ParameterizedTest
@@ -216,11 +260,12 @@ final class ProgressRuleTest {
     private List<ProgressVerdict> hold(
             StallCause cause, int checks, boolean leading, int otherVoters, List<NodeInfo> peers) {
         work++;
-        return repeat(checks, new ProgressSample(CHECK_NANOS, 0, Map.of(cause, work), leading, otherVoters, peers));
+        return repeat(
+                checks, new ProgressSample(CHECK_NANOS, false, 0, Map.of(cause, work), leading, otherVoters, peers));
     }
 
     private List<ProgressVerdict> idle(int checks) {
-        return repeat(checks, new ProgressSample(CHECK_NANOS, 0, Map.of(), true, 2, HEALTHY));
+        return repeat(checks, new ProgressSample(CHECK_NANOS, false, 0, Map.of(), true, 2, HEALTHY));
     }
 
     private List<ProgressVerdict> repeat(int checks, ProgressSample seen) {
@@ -284,6 +329,7 @@ final class ProgressRuleTest {
             ProgressVerdict verdict = rules.get(node)
                     .check(new ProgressSample(
                             CHECK_NANOS,
+                            false,
                             0,
                             Map.of(StallCause.DISK, writes[node]),
                             node == leader,

@@ -177,6 +177,8 @@ final class LaunchScriptsTest {
         assertThat(arguments("", variable, "-XX:NewRatio=2 -XX:+UsePerfData -XX:+DisableExplicitGC"))
                 .contains("-Xms192m -Xmx512m -XX:+UseSerialGC")
                 .doesNotContain("NewRatio", "UsePerfData");
+        assertThat(arguments("", variable, "-XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints"))
+                .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval");
     }
 
     @Test

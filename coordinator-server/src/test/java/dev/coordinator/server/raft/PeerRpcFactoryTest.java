@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
@@ -93,6 +94,20 @@ final class PeerRpcFactoryTest {
         });
 
         assertThat(ask(new PeerRpcRequest("c", new byte[1]))).isInstanceOf(ErrorResponse.class);
+    }
+
+    @Test
+    void lostConnectionIsOpenedAgainWithoutARequest() throws Exception {
+        Endpoint peer = PeerAddressResolver.endpoint(there);
+        answering(PeerRpcRequest.class, (call, request) -> call.getConnection().close());
+        time.advance(Duration.ofSeconds(1));
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+        client.invokeAsync(
+                peer, new PeerRpcRequest("c", new byte[1]), null, (response, why) -> failure.complete(why), 60_000);
+
+        assertThat(failure).succeedsWithin(PATIENCE).asString().contains("was closed");
+        await("a new connection").until(() -> client.checkConnection(peer));
     }
 
     @Test

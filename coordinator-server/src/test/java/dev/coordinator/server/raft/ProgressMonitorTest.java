@@ -6,6 +6,7 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.ProgressRule;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose apply thread is blocked, and that can't hand over. */
 final class ProgressMonitorTest {
@@ -31,8 +34,8 @@ final class ProgressMonitorTest {
     @CsvSource({"2, 0, false", "2, 6, false", "2, 12, false", "2, 15, true", "4, 0, true", "4, 12, true"})
     void stalledLeaderStopsOnlyIfTheRemainingFollowersAreAQuorum(int followers, int checksUntilOneEnds, boolean stops) {
         Leader leader = new Leader(followers);
-        ProgressMonitor monitor =
-                new ProgressMonitor(Duration.ofMillis(600), leader, Map.of(StallCause.APPLY, () -> 1), time);
+        ProgressMonitor monitor = new ProgressMonitor(
+                Duration.ofMillis(600), leader, Map.of(StallCause.APPLY, () -> 1), new Pace(time), time);
         monitor.start();
         for (int check = 0; check < 30 && !monitor.progress().stalled(); check++) {
             check(1);
@@ -45,6 +48,27 @@ final class ProgressMonitorTest {
 
         monitor.close();
         assertThat(leader.halted).isEqualTo(stops);
+    }
+
+    /** At whichever moment of the rest the apply thread blocks. A node that never rests notices it after 2.1 s. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void restingNodeNoticesAHangWithinTheSameTime(int tenthsIntoTheRest) {
+        AtomicLong work = new AtomicLong(WorkMarker.IDLE);
+        Pace pace = new Pace(time);
+        ProgressMonitor monitor = new ProgressMonitor(
+                Duration.ofMillis(600), new Leader(2), Map.of(StallCause.APPLY, work::get), pace, time);
+        monitor.start();
+        check(60 + tenthsIntoTheRest);
+        assertThat(pace.isResting()).isTrue();
+
+        work.set(1);
+        check(16);
+        assertThat(monitor.progress().stalled()).isFalse();
+        check(5);
+
+        assertThat(monitor.progress().stalled()).isTrue();
+        monitor.close();
     }
 
     private void check(int times) {

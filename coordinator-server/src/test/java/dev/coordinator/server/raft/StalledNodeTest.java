@@ -31,8 +31,10 @@ final class StalledNodeTest {
     Path root;
 
     @Test
-    void leaderHandsOverAndFollowsWhenItHasRecovered() throws IOException {
+    void restingLeaderHandsOverAndFollowsWhenItHasRecovered() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, 1_000)) {
+            await("a resting leader")
+                    .until(() -> group.node(group.awaitLeader()).pace().isResting());
             NodeId sick = group.awaitLeader();
             block(group, sick);
 

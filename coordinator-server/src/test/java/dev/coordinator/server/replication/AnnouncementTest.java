@@ -72,7 +72,19 @@ final class AnnouncementTest {
     }
 
     @Test
-    void announcementNeedsNoEntryOfItsOwn() {
+    void primaryThatMustStopDoesNotWaitForAHeartbeatToItsFollower() {
+        holdersWithASuccessor(1);
+
+        leader.submit(new Command.Operate(
+                P, new Operation.Failover(Optional.empty(), false), new Requester("ann", "maintenance")));
+        leader.log.commit(leader.replica);
+
+        assertThat(announced().changes()).extracting(Change::kind).containsExactly(ChangeKind.DRAINING);
+        assertThat(leader.log.waiting()).as("entries that publish the commit").isEqualTo(1);
+    }
+
+    @Test
+    void announcedDesignationNeedsNoEntryOfItsOwn() {
         holdersWithASuccessor(1);
 
         release(0);

@@ -64,8 +64,8 @@ final class ConcurrentPipelineTest {
 
     @Test
     void everyCommandIsCompletedOnceAndStampsNeverDecreaseInAppendOrder() throws InterruptedException {
-        CommandPipeline commandPipeline =
-                new CommandPipeline(new AdmissionPolicy(5_000, 1 << 20), callbackExecutor, LogMetrics.NONE, time);
+        CommandPipeline commandPipeline = new CommandPipeline(
+                new AdmissionPolicy(5_000, 1 << 20), callbackExecutor, new FakeTimer(), LogMetrics.NONE, time);
         NoListener listener = new NoListener();
         Replica replica = new Replica(
                 commandPipeline,

@@ -2,15 +2,23 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Renewals that aren't urgent are delayed and batched. */
@@ -18,15 +26,17 @@ final class DelayedRenewalsTest {
 
     private static final Command RENEWAL = new Command.Renewal(new RenewalHandle(1), 1, ReportedEpoch.UNSPECIFIED);
 
+    private static final Urgency ROUTINE = Urgency.routine(new PoolName("orders"));
+
     private final PipelineFixture leader = PipelineFixture.leading();
     private final PipelineFixture follower = PipelineFixture.following();
 
     @Test
-    void delayedRenewalsWaitForTheNextTick() {
+    void delayedRenewalsWaitForATenthOfASecond() {
         List<RecordingCommandCallback> callbacks = List.of(submitDelayed(leader), submitDelayed(leader));
         assertThat(leader.log.waiting()).isZero();
 
-        leader.commandPipeline.tick();
+        pass(leader, 100);
 
         assertThat(commands()).containsExactly(2);
         leader.log.commitAll(leader.replica);
@@ -48,27 +58,27 @@ final class DelayedRenewalsTest {
     }
 
     @Test
-    void withoutALeaderTheNextTickFailsThem() {
+    void withoutALeaderTheyFailWhenTheirWaitEnds() {
         RecordingCommandCallback callback = submitDelayed(follower);
         assertThat(callback.calls).isEmpty();
 
-        follower.commandPipeline.tick();
+        pass(follower, 100);
         follower.callbackExecutor.drain();
 
         assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
     }
 
     @Test
-    void forwardedDelayedRenewalsAlsoWaitForTheLeadersNextTick() {
+    void forwardedDelayedRenewalsAlsoWaitOnTheLeader() {
         follower.log.follows("a", 1);
         submitDelayed(follower);
         assertThat(follower.peers.sent).isEmpty();
-        follower.commandPipeline.tick();
+        pass(follower, 100);
         byte[] unhurried = follower.peers.sent.getLast().request;
 
         leader.peers.ask(unhurried);
         assertThat(leader.log.waiting()).isZero();
-        leader.commandPipeline.tick();
+        pass(leader, 100);
 
         assertThat(commands()).containsExactly(1);
     }
@@ -77,7 +87,7 @@ final class DelayedRenewalsTest {
     void urgentCommandDoesNotWaitForForwardedDelayedOnes() {
         follower.log.follows("a", 1);
         submitDelayed(follower);
-        follower.commandPipeline.tick();
+        pass(follower, 100);
 
         follower.submit(RENEWAL);
 
@@ -95,9 +105,159 @@ final class DelayedRenewalsTest {
         assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true, false));
     }
 
+    @Test
+    void noTimerRunsWhileNothingWaits() {
+        leader.submit(RENEWAL);
+        assertThat(leader.timer.pending()).isZero();
+
+        submit(leader, ROUTINE);
+        pass(leader, 500);
+
+        assertThat(leader.timer.pending()).isZero();
+    }
+
+    @Test
+    void routineRenewalsOfAllNodesShareTwoCommitsASecond() {
+        follower.log.follows("a", 1);
+        int before = leader.log.committed().size();
+
+        for (int millis = 0; millis < 10_000; millis++) {
+            if (millis % 7 == 0) {
+                submit(leader, ROUTINE);
+                submit(follower, ROUTINE);
+            }
+            passOnBoth();
+        }
+
+        assertThat(leader.log.committed().size() - before).isEqualTo(20);
+    }
+
+    /** Whenever it arrives, and however the clocks of the nodes differ. */
+    @Test
+    void noRoutineRenewalWaitsLongerThanGuaranteeSixAllowsFor() {
+        follower.log.follows("a", 1);
+        SplittableRandom random = new SplittableRandom(1);
+        int longest = 0;
+        for (int renewal = 0; renewal < 300; renewal++) {
+            follower.time.setWallClock(leader.time.instant().plusMillis(random.nextInt(-5_000, 5_000)));
+            int before = leader.log.committed().size();
+            submit(follower, ROUTINE);
+            int waited = 0;
+            for (; leader.log.committed().size() == before && waited < 5_000; waited++) {
+                passOnBoth();
+            }
+            longest = Math.max(longest, waited);
+        }
+
+        assertThat((long) longest).isBetween(500L, Urgency.LONGEST_WAIT.toMillis());
+    }
+
+    @Test
+    void checkInThatMayNotWaitAsLongTakesRoutineRenewalsAlong() {
+        submit(leader, ROUTINE);
+        submitDelayed(leader);
+
+        pass(leader, 100);
+
+        assertThat(commands()).containsExactly(2);
+    }
+
+    @Test
+    void changeOfItsPoolEndsTheWaitOfARoutineRenewalOnTheLeader() {
+        for (String pool : List.of("other", "orders")) {
+            leader.submit(PipelineFixture.checkIn(pool, "a"));
+            leader.submit(PipelineFixture.checkIn(pool, "b"));
+            leader.log.commitAll(leader.replica);
+        }
+        pass(leader, 4_000);
+        leader.submit(new Command.Leave(new PoolName("other"), new InstanceId("a"), IncarnationId.BARE, 0));
+        submit(leader, ROUTINE);
+        leader.log.commit(leader.replica);
+        assertThat(commands()).isEmpty();
+
+        leader.submit(new Command.Leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
+        submit(leader, ROUTINE);
+        leader.log.commit(leader.replica);
+
+        assertThat(commands()).containsExactly(1);
+    }
+
+    @Test
+    void announcedChangeOfItsPoolEndsTheWaitOfARoutineRenewalOnAFollower() {
+        follower.log.follows("a", 1);
+        submit(follower, ROUTINE);
+
+        follower.peers.ask(announcementFor("other"));
+        assertThat(follower.peers.sent).isEmpty();
+        follower.peers.ask(announcementFor("orders"));
+
+        assertThat(PeerMessageCodec.decode(follower.peers.sent.getLast().request))
+                .isEqualTo(new PeerMessage.Forward(List.of(RENEWAL), true, false));
+    }
+
+    @Test
+    void noRenewalIsRoutineJustAfterAChangeOfItsPool() {
+        follower.log.follows("a", 1);
+        follower.peers.ask(announcementFor("orders"));
+        pass(follower, 2_000);
+
+        submit(follower, ROUTINE);
+        pass(follower, 100);
+        assertThat(follower.peers.sent).hasSize(1);
+
+        pass(follower, 1_900);
+        submit(follower, ROUTINE);
+        pass(follower, 100);
+        assertThat(follower.peers.sent).hasSize(1);
+    }
+
+    @Test
+    void withoutALeaderARoutineRenewalFailsAsSoonAsAnyOther() {
+        RecordingCommandCallback callback = submit(follower, ROUTINE);
+
+        pass(follower, 100);
+        follower.callbackExecutor.drain();
+
+        assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
+    }
+
+    private static byte[] announcementFor(String pool) {
+        Change designation = new Change(
+                new PoolName(pool),
+                Change.ChangeKind.DESIGNATED,
+                Trigger.NONE,
+                Optional.empty(),
+                Optional.of(new InstanceId("b")),
+                0,
+                0,
+                0,
+                List.of());
+        return PeerMessageCodec.encode(new PeerMessage.Announcement(9, List.of(designation)));
+    }
+
+    private static void pass(PipelineFixture node, int millis) {
+        for (int i = 0; i < millis; i++) {
+            node.time.advance(Duration.ofMillis(1));
+            node.timer.step();
+        }
+    }
+
+    /** Lets one millisecond pass. Forwarded batches arrive at once, and entries are committed at once. */
+    private void passOnBoth() {
+        pass(leader, 1);
+        pass(follower, 1);
+        follower.peers.sent.forEach(forwarded -> leader.peers.ask(forwarded.request));
+        follower.peers.sent.clear();
+        leader.log.commitAll(leader.replica);
+    }
+
     private static RecordingCommandCallback submitDelayed(PipelineFixture pipelineFixture) {
+        return submit(pipelineFixture, Urgency.SOON);
+    }
+
+    private static RecordingCommandCallback submit(PipelineFixture pipelineFixture, Urgency urgency) {
         RecordingCommandCallback callback = new RecordingCommandCallback();
-        pipelineFixture.commandPipeline.submit(new QuotaKey("a caller"), RENEWAL, false, callback);
+        pipelineFixture.commandPipeline.submit(new QuotaKey("a caller"), RENEWAL, urgency, callback);
         return callback;
     }
 

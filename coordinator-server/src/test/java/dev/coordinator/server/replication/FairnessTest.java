@@ -52,7 +52,7 @@ final class FairnessTest {
         List<PendingCommand> received = IntStream.range(0, 3_000)
                 .mapToObj(each -> waiting(NOISY, PipelineFixture.checkIn("p", "i" + each)))
                 .toList();
-        received.forEach(pendingCommand -> commandQueue.add(pendingCommand, true));
+        received.forEach(pendingCommand -> commandQueue.add(pendingCommand, Urgency.NOW));
         send(QUIET, 3_000);
 
         assertThat(commandQueue.takeBatch().stream()
@@ -95,7 +95,7 @@ final class FairnessTest {
 
     private void send(QuotaKey quotaKey, int number) {
         for (int i = 0; i < number; i++) {
-            commandQueue.add(waiting(quotaKey, RENEWAL), true);
+            commandQueue.add(waiting(quotaKey, RENEWAL), Urgency.NOW);
         }
     }
 

@@ -41,6 +41,7 @@ final class PipelineFixture implements ChangeListener {
     final Time overflowing = Clocks.overflowingAfter(Duration.ofSeconds(1), time);
     final FakeLog log = new FakeLog();
     final FakePeers peers = new FakePeers();
+    final FakeTimer timer = new FakeTimer();
     final ManualExecutor callbackExecutor = new ManualExecutor();
     final List<Change> changes = new ArrayList<>();
     final List<Change> announced = new ArrayList<>();
@@ -53,7 +54,7 @@ final class PipelineFixture implements ChangeListener {
     private final AtomicInteger callers = new AtomicInteger();
 
     PipelineFixture(AdmissionPolicy admissionPolicy) {
-        commandPipeline = new CommandPipeline(admissionPolicy, callbackExecutor, LogMetrics.NONE, overflowing);
+        commandPipeline = new CommandPipeline(admissionPolicy, callbackExecutor, timer, LogMetrics.NONE, overflowing);
         replica = new Replica(
                 commandPipeline, this, new Ticker(commandPipeline, new FakeTimer()), rosterHolder, outbox, keys);
     }

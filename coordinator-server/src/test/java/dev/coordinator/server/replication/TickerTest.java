@@ -39,8 +39,8 @@ final class TickerTest {
     private final FakeLog log = new FakeLog();
     private final FakeTimer timer = new FakeTimer();
     private final List<Change> changes = new ArrayList<>();
-    private final CommandPipeline commandPipeline =
-            new CommandPipeline(new AdmissionPolicy(1_000, 1 << 20), new ManualExecutor(), LogMetrics.NONE, time);
+    private final CommandPipeline commandPipeline = new CommandPipeline(
+            new AdmissionPolicy(1_000, 1 << 20), new ManualExecutor(), new FakeTimer(), LogMetrics.NONE, time);
     private final Ticker ticker = new Ticker(commandPipeline, timer);
     private final Changes listener = new Changes();
     private final Replica replica = new Replica(
@@ -82,6 +82,21 @@ final class TickerTest {
         pass(30_000);
 
         assertThat(log.committed().size() - before).isBetween(29, 31);
+    }
+
+    @Test
+    void otherEntriesTakeThePlaceOfTicks() {
+        checkIn("a");
+        int before = log.committed().size();
+
+        for (int i = 0; i < 20; i++) {
+            pass(700);
+            checkIn("a");
+        }
+        assertThat(log.committed()).hasSize(before + 20);
+
+        pass(1_000);
+        assertThat(log.committed()).hasSize(before + 21);
     }
 
     @Test
@@ -149,6 +164,7 @@ final class TickerTest {
         pass(10_000);
 
         assertThat(log.committed()).hasSize(before);
+        assertThat(timer.pending()).isZero();
         replica.leadershipGained(new Term(2));
         log.commitAll(replica);
         pass(3_000);

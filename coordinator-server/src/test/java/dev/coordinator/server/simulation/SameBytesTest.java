@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
-            1L, "748fc2b224e6736",
-            2L, "7766dd7630a00e79",
-            3L, "ac44f28412fe1e78",
-            4L, "3f66ac04ac80772",
-            5L, "d1d936a2640f4b46",
-            6L, "6082a116be45c49e");
+            1L, "b230dd98f550365",
+            2L, "2fafa082893d76e0",
+            3L, "ffc99fb5935f63bb",
+            4L, "87d0ee1d77958b69",
+            5L, "16b523d1884c20f5",
+            6L, "bdb772d5bf064658");
 
     @Test
     void aSeedGivesTheSameBytesOnEveryJava() {

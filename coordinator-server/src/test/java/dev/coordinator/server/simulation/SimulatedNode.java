@@ -113,7 +113,8 @@ final class SimulatedNode {
     void boot() {
         generation++;
         Time time = new Clocks(clock::nanos, this::wallMillis);
-        CommandPipeline commandPipeline = new CommandPipeline(LARGE_QUEUE, this::soon, LogMetrics.NONE, time);
+        CommandPipeline commandPipeline =
+                new CommandPipeline(LARGE_QUEUE, this::soon, new NodeTimer(this), LogMetrics.NONE, time);
         Ticker ticker = new Ticker(commandPipeline, new NodeTimer(this));
         ChangesAreTheSameEverywhere changes = new ChangesAreTheSameEverywhere(simulationContext, cluster, this);
         Replica replica = new Replica(

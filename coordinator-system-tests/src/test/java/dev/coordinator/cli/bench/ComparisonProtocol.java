@@ -52,6 +52,26 @@ final class ComparisonProtocol {
         return message(GRANT_TTL, ttlSeconds, GRANT_ID, lease);
     }
 
+    /** etcd's committed write. The renewal of a Kubernetes lease is one. */
+    static MethodDescriptor<byte[], byte[]> put() {
+        return method(MethodType.UNARY, "etcdserverpb.KV/Put");
+    }
+
+    /** Fields: the key, and a short value. */
+    static byte[] put(String key) {
+        return UnknownFieldSet.newBuilder()
+                .addField(1, text(key))
+                .addField(2, text("holder"))
+                .build()
+                .toByteArray();
+    }
+
+    private static UnknownFieldSet.Field text(String value) {
+        return UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFromUtf8(value))
+                .build();
+    }
+
     static MethodDescriptor<byte[], byte[]> campaign() {
         return method(MethodType.UNARY, "v3electionpb.Election/Campaign");
     }
@@ -59,11 +79,7 @@ final class ComparisonProtocol {
     /** Fields: the name of the election, and the lease. */
     static byte[] campaign(String election, long lease) {
         return UnknownFieldSet.newBuilder()
-                .addField(
-                        1,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(ByteString.copyFromUtf8(election))
-                                .build())
+                .addField(1, text(election))
                 .addField(2, UnknownFieldSet.Field.newBuilder().addVarint(lease).build())
                 .build()
                 .toByteArray();

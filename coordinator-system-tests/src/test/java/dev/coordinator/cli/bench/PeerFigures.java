@@ -9,14 +9,17 @@ import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.time.Time;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -28,20 +31,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Benchmark that compares check-ins with lease renewals in three etcd nodes, which commit none of them, and with a gRPC
- * echo server. All run on the same machine under the same load. Prints the figures and asserts no time.
+ * Benchmark of the most renewals per second, beside etcd's committed writes and its keep-alives, which it doesn't commit.
+ * All use mutual TLS, on the same machine and under the same load. A gRPC echo server without TLS shows the limit of the
+ * load generator. Prints the figures and asserts no time.
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=peers}
  */
 @Tag("peers")
 final class PeerFigures {
 
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 30));
-    private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("peers.measured", 15));
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 5));
+    private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("peers.measured", 5));
     private static final List<Integer> STREAMS_IN_FLIGHT = Stream.of(
-                    System.getProperty("peers.in-flight", "1,16,64,256,1024").split(","))
+                    System.getProperty("peers.in-flight", "64,1024").split(","))
             .map(Integer::valueOf)
             .toList();
+    private static final int RUNS = Integer.getInteger("peers.runs", 3);
     private static final int POOLS = 1_000;
     private static final int INSTANCES = 3 * POOLS;
     private static final int CONNECTIONS = 4;
@@ -49,7 +54,8 @@ final class PeerFigures {
     @TempDir
     Path folder;
 
-    private BenchNodes nodes;
+    private final ComparisonTable table = new ComparisonTable("PEERS");
+    private ComparedClusters clusters;
     private EtcdNodes etcd;
     private Process echo;
     private String echoing;
@@ -57,38 +63,43 @@ final class PeerFigures {
 
     @BeforeEach
     void start() throws Exception {
-        etcd = new EtcdNodes(folder, Optional.empty());
+        clusters = new ComparedClusters(folder);
+        etcd = clusters.etcd();
         int port = FreePorts.draw();
         echoing = "127.0.0.1:" + port;
-        nodes = new BenchNodes(folder, Map.of());
-        echo = nodes.launch(
-                "echo.log",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                EchoNode.class.getName(),
-                Integer.toString(port));
+        echo = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        EchoNode.class.getName(),
+                        Integer.toString(port))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("echo.log").toFile())
+                .start();
         etcd.grant(INSTANCES);
     }
 
     @AfterEach
     void stop() throws Exception {
-        etcd.close();
-        nodes.stage().killAll();
+        table.printMedians();
+        clusters.close();
         echo.destroyForcibly().waitFor();
     }
 
     @Test
     void streams() {
-        for (int inFlight : STREAMS_IN_FLIGHT) {
-            double echoes = measure("echo", inFlight, echo(MethodType.BIDI_STREAMING));
-            double renewals = measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, List.of(etcd.leader())));
-            double checkIns = measure(
-                    "coordinator",
-                    inFlight,
-                    checkIns(CallStyle.session, NodeSelection.leader),
-                    SimulatedInstance::hasHandle);
-            ratios("streams", inFlight, checkIns, renewals, echoes);
+        for (int run = 0; run < RUNS; run++) {
+            for (int inFlight : STREAMS_IN_FLIGHT) {
+                double puts = measure("etcd's Put", inFlight, puts());
+                double renewals = measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, List.of(etcd.leader())));
+                double checkIns = measure(
+                        "coordinator",
+                        inFlight,
+                        checkIns(CallStyle.session, NodeSelection.leader),
+                        SimulatedInstance::hasHandle);
+                table.add(inFlight + " in flight, renewals per second beside committed writes", puts, checkIns);
+                table.add(inFlight + " in flight, renewals per second beside keep-alives", renewals, checkIns);
+            }
         }
     }
 
@@ -120,13 +131,17 @@ final class PeerFigures {
     }
 
     private LoadGenerator.ClientFactory checkIns(CallStyle callStyle, NodeSelection nodeSelection) {
-        List<String> to = nodes.addresses(nodeSelection);
+        int leader = clusters.own().awaitLeader();
+        List<String> to = IntStream.range(0, 3)
+                .filter(node -> (node == leader) == (nodeSelection == NodeSelection.leader))
+                .mapToObj(clusters.own()::api)
+                .toList();
         return (worker, loop, responseListener) -> callStyle == CallStyle.session
-                ? new SessionCheckInClient(BenchNodes.open(to, worker, loop), loop, responseListener)
-                : new UnaryCheckInClient(BenchNodes.open(to, worker, loop), loop, responseListener);
+                ? new SessionCheckInClient(open(to, worker, loop), loop, responseListener)
+                : new UnaryCheckInClient(open(to, worker, loop), loop, responseListener);
     }
 
-    private static LoadGenerator.ClientFactory etcd(MethodType type, List<String> to) {
+    private LoadGenerator.ClientFactory etcd(MethodType type, List<String> to) {
         return foreign(
                 to,
                 ComparisonProtocol.keepAlive(type),
@@ -134,18 +149,36 @@ final class PeerFigures {
                 ComparisonProtocol::isKept);
     }
 
+    private LoadGenerator.ClientFactory puts() {
+        return foreign(
+                List.of(etcd.leader()),
+                ComparisonProtocol.put(),
+                simulatedInstance -> ComparisonProtocol.put(simulatedInstance.instance()),
+                answer -> true);
+    }
+
+    private ManagedChannel open(List<String> to, int worker, EventLoop loop) {
+        String address = to.get(worker % to.size());
+        return NettyChannelBuilder.forTarget(
+                        address, address.equals(echoing) ? InsecureChannelCredentials.create() : clusters.credentials())
+                .eventLoopGroup(loop)
+                .channelType(NioSocketChannel.class)
+                .directExecutor()
+                .build();
+    }
+
     private LoadGenerator.ClientFactory echo(MethodType type) {
         return foreign(
                 List.of(echoing), ComparisonProtocol.echo(type), simulatedInstance -> new byte[0], answer -> true);
     }
 
-    private static LoadGenerator.ClientFactory foreign(
+    private LoadGenerator.ClientFactory foreign(
             List<String> to,
             MethodDescriptor<byte[], byte[]> method,
             Function<SimulatedInstance, byte[]> request,
             Predicate<byte[]> success) {
-        return (worker, loop, responseListener) -> new ComparisonClient(
-                BenchNodes.open(to, worker, loop), loop, responseListener, method, request, success);
+        return (worker, loop, responseListener) ->
+                new ComparisonClient(open(to, worker, loop), loop, responseListener, method, request, success);
     }
 
     private double measure(String server, int inFlight, LoadGenerator.ClientFactory clientFactory) {

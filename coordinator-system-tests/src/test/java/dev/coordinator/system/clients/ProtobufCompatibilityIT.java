@@ -12,19 +12,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code buf breaking} finds no change of the protobuf files that could break a client or the data of 1.0.0. */
+/** {@code buf breaking} finds no change of the protobuf files that could break a client or the data of a release. */
 @Timeout(120)
 final class ProtobufCompatibilityIT {
 
     private static final Path MODULE = Path.of("..", "coordinator-proto");
-    private static final Path RELEASED = Path.of("src/test/api/protos.binpb").toAbsolutePath();
+    private static final Path RELEASED = Path.of("src/test/api").toAbsolutePath();
 
     private record Verdict(int status, String output) {}
 
-    @Test
-    void nothingBreaks() throws Exception {
-        assertThat(compareWithRelease(MODULE)).isEqualTo(new Verdict(0, ""));
+    @ParameterizedTest
+    @ValueSource(strings = {"1.0.0", "1.1.0"})
+    void nothingBreaks(String release) throws Exception {
+        assertThat(compareWithRelease(MODULE, release)).isEqualTo(new Verdict(0, ""));
     }
 
     @Test
@@ -41,15 +44,16 @@ final class ProtobufCompatibilityIT {
         Path lease = copy.resolve("src/main/protobuf/coordinator/v1/lease.proto");
         Files.writeString(lease, Files.readString(lease).replace("string unelectable_reason =", "string excuse ="));
 
-        Verdict verdict = compareWithRelease(copy);
+        Verdict verdict = compareWithRelease(copy, "1.0.0");
 
         assertThat(verdict.status()).isNotZero();
         assertThat(verdict.output()).contains("unelectable_reason", "excuse");
     }
 
-    private static Verdict compareWithRelease(Path module) throws IOException, InterruptedException {
+    private static Verdict compareWithRelease(Path module, String release) throws IOException, InterruptedException {
         String buf = InstalledTools.require("buf").toString();
-        Process process = new ProcessBuilder(buf, "breaking", "src/main/protobuf", "--against", RELEASED.toString())
+        String released = RELEASED.resolve(release).resolve("protos.binpb").toString();
+        Process process = new ProcessBuilder(buf, "breaking", "src/main/protobuf", "--against", released)
                 .directory(module.toFile())
                 .redirectErrorStream(true)
                 .start();

@@ -69,6 +69,9 @@ public final class PeerClient implements RpcClient {
     /** A peer that failed authentication will fail again a moment later, and a handshake costs both sides. */
     private static final long PAUSE_AFTER_REJECTION_MILLIS = 250;
 
+    /** A peer that closes each connection at once must not cause a loop. */
+    private static final Duration MIN_AGE_TO_RECONNECT = Duration.ofSeconds(1);
+
     /**
      * Name lookups and handshakes block, so each attempt has its own thread; there are none while all peers are
      * connected.
@@ -161,7 +164,7 @@ public final class PeerClient implements RpcClient {
         try {
             Optional<Endpoint> target = closed ? Optional.empty() : addressResolver.apply(peer);
             if (target.isPresent() && !connections.containsKey(target.get())) {
-                refused = !tryConnect(target.get());
+                refused = !tryConnect(peer, target.get());
             }
             if (checkConnection(peer)) {
                 connectedListener.accept(peer);
@@ -182,7 +185,7 @@ public final class PeerClient implements RpcClient {
     }
 
     /** False if the remote side is not a peer. */
-    private boolean tryConnect(Endpoint target) throws InterruptedException {
+    private boolean tryConnect(Endpoint peer, Endpoint target) throws InterruptedException {
         InetSocketAddress address = new InetSocketAddress(target.getIp(), target.getPort());
         if (address.isUnresolved()) {
             LOG.debug("event=not-connected place={} why=\"unknown host name\"", target);
@@ -211,8 +214,24 @@ public final class PeerClient implements RpcClient {
         }
         PeerConnection connection = channel.pipeline().get(PeerConnection.class);
         connections.put(target, connection);
-        ChannelFuture unused = channel.closeFuture().addListener(gone -> connections.remove(target, connection));
+        long openedNanos = time.nanoTime();
+        ChannelFuture unused = channel.closeFuture().addListener(gone -> {
+            if (connections.remove(target, connection)) {
+                connectionLost(peer, time.since(openedNanos));
+            }
+        });
         return true;
+    }
+
+    /**
+     * Connects again before the next heartbeat is due. If only that heartbeat began to connect, it would be lost, and the
+     * follower would take the closed connection and the silence for the leader's death.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The next request sees the result.
+    private void connectionLost(Endpoint peer, Duration age) {
+        if (!closed && age.compareTo(MIN_AGE_TO_RECONNECT) >= 0) {
+            connect(peer);
+        }
     }
 
     /** Waits for the handshake, so that nothing is sent into one with an unknown result. */
@@ -298,7 +317,7 @@ public final class PeerClient implements RpcClient {
 
     @Override
     public void closeConnection(Endpoint peer) {
-        addressResolver.apply(peer).map(connections::get).ifPresent(PeerConnection::close);
+        addressResolver.apply(peer).map(connections::remove).ifPresent(PeerConnection::close);
     }
 
     /**

@@ -1,0 +1,11 @@
+package dev.coordinator.gateway.http;
+
+/** How long a check-in may wait, so that it shares a commit with others. */
+public enum Patience {
+    /** Its caller needs the response. */
+    NONE,
+    /** Its caller is prepared to wait for seconds, but this may be the check-in that makes it primary. */
+    SHORT,
+    /** It follows a long poll in which nothing has happened, and the pool's check-in interval is long. */
+    ROUTINE
+}

@@ -1,0 +1,39 @@
+package dev.coordinator.server.replication;
+
+import dev.coordinator.lease.PoolName;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How long a command may wait for others, so that they share a commit. A commit costs the nodes as much as several
+ * check-ins do, whatever its size.
+ *
+ * @param period the node sends such commands once in this time; zero: at once
+ * @param pool a change of this pool ends the wait, because the instance may then have to act
+ */
+public record Urgency(Duration period, Optional<PoolName> pool) {
+
+    /** A person, an application or a successor waits for the result. */
+    public static final Urgency NOW = new Urgency(Duration.ZERO, Optional.empty());
+
+    /** Nobody is known to wait, but the check-in may be an instance's first, or its interval may be short. */
+    public static final Urgency SOON = new Urgency(Duration.ofMillis(100), Optional.empty());
+
+    /** Shortest check-in interval at which renewals are {@linkplain #routine routine}. */
+    public static final Duration ROUTINE_INTERVAL = Duration.ofSeconds(15);
+
+    private static final Duration ROUTINE_PERIOD = Duration.ofMillis(500);
+
+    /** Longest wait of a routine renewal: on a follower, and then on the leader, which treats it as {@link #SOON}. */
+    public static final Duration LONGEST_WAIT = ROUTINE_PERIOD.plus(SOON.period());
+
+    /** A renewal that comes on time, after a long interval in which nothing has happened to its pool. */
+    public static Urgency routine(PoolName pool) {
+        return new Urgency(ROUTINE_PERIOD, Optional.of(pool));
+    }
+
+    /** Whether the command must not wait. */
+    public boolean isNow() {
+        return period.isZero();
+    }
+}

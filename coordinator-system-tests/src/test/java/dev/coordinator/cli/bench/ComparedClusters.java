@@ -1,0 +1,87 @@
+package dev.coordinator.cli.bench;
+
+import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.client.tls.ClientTls;
+import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.NodeCluster;
+import io.grpc.ChannelCredentials;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/** Three nodes of Coordinator and three of etcd, all with default settings and mutual TLS. */
+final class ComparedClusters implements AutoCloseable {
+
+    private final NodeCluster own;
+    private final EtcdNodes etcd;
+    private final ChannelCredentials credentials;
+
+    ComparedClusters(Path folder) throws IOException, InterruptedException {
+        own = startOwn(folder);
+        try {
+            credentials = credentials(own.tls());
+            etcd = new EtcdNodes(Files.createTempDirectory(folder, "etcd"), Optional.of(own.tls()));
+        } catch (IOException | RuntimeException failed) {
+            own.stop();
+            throw failed;
+        }
+    }
+
+    /** Starts only the nodes of Coordinator. */
+    static NodeCluster startOwn(Path folder) throws IOException, InterruptedException {
+        return ClusterSpec.nodes(3)
+                .withTls(new TestAuthority("An authority"))
+                .requiringClientCertificates()
+                .start(Files.createTempDirectory(folder, "nodes"));
+    }
+
+    /**
+     * With BoringSSL, and without a check of the nodes' certificates. Otherwise this process would be the slowest part
+     * of every measurement. The work of the nodes is the same.
+     */
+    static ChannelCredentials credentials(ClientTls tls) throws SSLException {
+        ClientTls.Own files = tls.own().orElseThrow();
+        return NettySslContextChannelCredentials.create(
+                GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+                        .protocols("TLSv1.3")
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .keyManager(files.certificate().toFile(), files.key().toFile())
+                        .build());
+    }
+
+    static SiteConnections siteConnections(List<String> addresses, ChannelCredentials credentials) {
+        List<TcpEndpoint> nodes = Endpoint.parseAll(String.join(",", addresses)).stream()
+                .map(TcpEndpoint.class::cast)
+                .toList();
+        return new SiteConnections(nodes, credentials, Optional.empty(), Optional.empty());
+    }
+
+    NodeCluster own() {
+        return own;
+    }
+
+    EtcdNodes etcd() {
+        return etcd;
+    }
+
+    /** Of a client of either cluster. */
+    ChannelCredentials credentials() {
+        return credentials;
+    }
+
+    @Override
+    public void close() {
+        own.stop();
+        etcd.close();
+    }
+}

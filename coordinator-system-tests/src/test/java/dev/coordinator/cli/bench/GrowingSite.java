@@ -1,0 +1,106 @@
+package dev.coordinator.cli.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.awaitility.Awaitility;
+
+/** The nodes of one cluster, and instances that are added in steps. */
+final class GrowingSite implements AutoCloseable {
+
+    /** Time over which the instances of one step start. */
+    static final Duration RAMP = Duration.ofSeconds(30);
+
+    static final Duration PATIENCE = Duration.ofSeconds(100);
+
+    /** As the longest interval: instances check in when the cluster asks for it. */
+    static final Duration AS_ASKED = Duration.ofHours(1);
+
+    private final List<ProcessHandle> nodes;
+    private final SiteInstance.Connector connector;
+    private final List<Site> steps = new ArrayList<>();
+    private int instances;
+
+    GrowingSite(List<ProcessHandle> nodes, SiteInstance.Connector connector) {
+        this.nodes = nodes;
+        this.connector = connector;
+    }
+
+    /** Starts further instances, in pools of their own. */
+    void growTo(int size) {
+        int earlier = instances;
+        if (size > earlier) {
+            steps.add(new Site(
+                    Time.system(),
+                    "site-" + size + "-",
+                    size - earlier,
+                    nodes.size(),
+                    (instance, node, loop, listener) -> connector.connect(earlier + instance, node, loop, listener),
+                    RAMP,
+                    AS_ASKED,
+                    ConnectTurns.USUAL));
+            instances = size;
+        }
+    }
+
+    /** Returns the latencies and failures of check-ins since the last call. */
+    LatencyRecorder endPhase() {
+        LatencyRecorder all = new LatencyRecorder();
+        steps.forEach(step -> all.add(step.run(Duration.ZERO, totals -> true, part -> {})));
+        return all;
+    }
+
+    int sum(ToIntFunction<SiteTotals> count) {
+        return steps.stream().map(Site::totals).mapToInt(count).sum();
+    }
+
+    /** Fails unless every instance is served, has received only what it expects, and has lost no lease. */
+    void assertServed() {
+        assertThat(steps)
+                .allSatisfy(step -> assertThat(step.totals().unexpected()).isEmpty());
+        assertThat(sum(SiteTotals::served)).isEqualTo(instances);
+        assertThat(sum(SiteTotals::waiting)).isZero();
+        assertThat(sum(SiteTotals::lostLeases)).isZero();
+    }
+
+    /** Kills a node, and returns the time until all its instances are served by the others. */
+    Duration recoveryFromTheDeathOf(int node) {
+        int earlier = sum(SiteTotals::interruptions);
+        long killed = System.nanoTime();
+        nodes.get(node).destroyForcibly();
+        Awaitility.await("the instances of the killed node")
+                .atMost(PATIENCE)
+                .until(() ->
+                        sum(SiteTotals::interruptions) - earlier >= instances / 4 && sum(SiteTotals::waiting) == 0);
+        return Duration.ofNanos(System.nanoTime() - killed);
+    }
+
+    /** Of all nodes together, since their start. */
+    Duration cpuTime() {
+        return nodes.stream()
+                .map(node -> node.info().totalCpuDuration().orElseThrow())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    double residentMibPerNode() throws IOException {
+        long kib = 0;
+        for (ProcessHandle node : nodes) {
+            String status = Files.readString(Path.of("/proc", Long.toString(node.pid()), "status"));
+            kib += Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
+        }
+        return kib / 1_024.0 / nodes.size();
+    }
+
+    @Override
+    public void close() {
+        steps.forEach(Site::close);
+    }
+}
