@@ -811,9 +811,9 @@
               <executable>sh</executable>
               <arguments>
                 <argument>-c</argument>
-                <argument>if [ -d target/classes ]; then
-                  mkdir -p target/maven-archiver &amp;&amp; touch target/maven-archiver/pom.properties &amp;&amp;
-                  chmod -R u=rwX,go=rX target/classes target/maven-archiver; fi</argument>
+                <argument>mkdir -p target/maven-archiver &amp;&amp; touch target/maven-archiver/pom.properties &amp;&amp;
+                  chmod -R u=rwX,go=rX target/maven-archiver &amp;&amp;
+                  if [ -d target/classes ]; then chmod -R u=rwX,go=rX target/classes; fi</argument>
               </arguments>
             </configuration>
           </execution>
