@@ -147,6 +147,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>${test.jvm} ${test.jit}</argLine>
+          <!-- Tomcat would leave a folder in the machine's temporary directory. -->
+          <systemPropertyVariables>
+            <server.tomcat.basedir>${project.build.directory}/tomcat</server.tomcat.basedir>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -113,6 +113,10 @@
           <environmentVariables>
             <HOSTNAME>test-host</HOSTNAME>
           </environmentVariables>
+          <!-- Tomcat would leave a folder in the machine's temporary directory. -->
+          <systemPropertyVariables>
+            <server.tomcat.basedir>${project.build.directory}/tomcat</server.tomcat.basedir>
+          </systemPropertyVariables>
           <!-- As in an application with Spring Boot 3.5. -->
           <classpathDependencyExcludes>
             <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
