@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeaderLossFigures {
 
     private static final int TIMES = Integer.getInteger("leader-loss.times", 9);
+    private static final String LOSSES = System.getProperty("leader-loss.kinds", "KILLED,FROZEN,DISK_HANGS");
     private static final long PROBE_MILLIS = 10;
 
     @TempDir
@@ -51,15 +52,21 @@ final class LeaderLossFigures {
     void leaderIsKilledOrFrozenOrItsDiskHangs() throws Exception {
         try (Cluster earlier = new Cluster(Stage.earlierRelease(), folder);
                 Cluster present = new Cluster(ServerProcess.THIS_RELEASE, folder)) {
-            for (Loss loss : Loss.values()) {
+            for (Loss loss : Stream.of(LOSSES.split(",")).map(Loss::valueOf).toList()) {
                 List<Long> before = new ArrayList<>();
                 List<Long> now = new ArrayList<>();
                 for (int time = 0; time < TIMES; time++) {
                     earlier.restartMissing();
                     present.restartMissing();
                     Time.system().sleep(Pace.ALERT_TIME.plusSeconds(1)); // The nodes come to rest.
-                    before.add(earlier.longestGapAfter(loss).toMillis());
-                    now.add(present.longestGapAfter(loss).toMillis());
+                    // The cluster that comes second shares the machine with the aftermath of the first one's election.
+                    if (time % 2 == 0) {
+                        before.add(earlier.longestGapAfter(loss).toMillis());
+                        now.add(present.longestGapAfter(loss).toMillis());
+                    } else {
+                        now.add(present.longestGapAfter(loss).toMillis());
+                        before.add(earlier.longestGapAfter(loss).toMillis());
+                    }
                 }
                 System.out.printf(
                         "LEADER %-10s earlier release: %s; this one: %s%n", loss, summary(before), summary(now));
