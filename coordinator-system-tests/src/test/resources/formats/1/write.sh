@@ -70,6 +70,14 @@ newer_features() { # SUFFIX of the pools
   second=
 }
 
+# Since 1.1.0: a pool whose primary's process has died.
+dead_process() { # SUFFIX of the pool
+  "$ctl" help cron >/dev/null 2>&1 || return 0
+  settings "died$1"
+  check_in "died$1" a
+  request POST "pools/died$1/instances/a:leave" '{"incarnation": "7", "seq": "1000", "processDied": true}'
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -101,6 +109,7 @@ settings deleted
 check_in deleted a
 request DELETE pools/deleted
 newer_features ''
+dead_process ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -132,6 +141,7 @@ check_in held b '"address": "10.0.0.2:81", "priority": 6, "labels": {"zone": "z2
 operate held/instances/a:cordon '"forMs": "86400000"'
 request PATCH pools/untouched/settings '{"minCandidates": 2}'
 newer_features -in-log
+dead_process -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"

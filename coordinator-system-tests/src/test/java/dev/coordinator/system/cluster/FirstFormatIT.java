@@ -74,7 +74,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void aNodeContinuesFromTheDataFolder(int release) throws Exception {
         unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
@@ -90,7 +90,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void aBackupIsRestored(int release) throws Exception {
         unpack(release);
         String backup = folder.resolve("state.backup").toString();
@@ -150,7 +150,7 @@ final class FirstFormatIT {
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
         unpack(release);
         try (InputStream present =
@@ -305,9 +305,8 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        return IntStream.rangeClosed(release == 2 ? 4 : 1, release < 3 ? 13 : 19)
-                .boxed()
-                .collect(Collectors.toSet());
+        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21).get(release);
+        return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 
     /** Epochs of the grants that the receiver was notified of. */
