@@ -36,7 +36,7 @@ final class RaftRpcHandlers {
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
      * @param isStalled whether this node must refuse leadership
-     * @param slowVotes learns of pre-votes, and says whether this node must refuse them
+     * @param slowVotes learns of pre-votes and transfers, and says whether this node must refuse pre-votes
      */
     static void register(
             RpcServer server,
@@ -65,12 +65,14 @@ final class RaftRpcHandlers {
             // JRaft and older releases choose a successor by its log alone.
             @Override
             public Message processRequest0(RaftServerService node, TimeoutNowRequest request, RpcRequestClosure done) {
-                return isStalled.getAsBoolean()
-                        ? TimeoutNowResponse.newBuilder()
-                                .setTerm(request.getTerm())
-                                .setSuccess(false)
-                                .build()
-                        : super.processRequest0(node, request, done);
+                if (isStalled.getAsBoolean()) {
+                    return TimeoutNowResponse.newBuilder()
+                            .setTerm(request.getTerm())
+                            .setSuccess(false)
+                            .build();
+                }
+                slowVotes.recordTransfer(request);
+                return super.processRequest0(node, request, done);
             }
         });
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A candidate waits for the votes of the nodes that have responded to its pre-vote. It doesn't wait for silent
- *       nodes, such as a frozen leader.
+ *       nodes, such as a frozen leader. After a transfer of leadership there is no pre-vote, and it waits for all but
+ *       the former leader.
  *   <li>After a slow write of term or vote, a node neither starts nor supports another election for one timeout. Its
  *       timer has expired during the write, before the winner could send a heartbeat.
  *   <li>A node doesn't stand against one that is still writing its own vote: see {@link RivalCandidates}.
@@ -41,7 +43,7 @@ final class SlowVotes implements PeerClient.Interceptor {
     private final Time time;
     private final RivalCandidates rivals;
 
-    /** By peer, the term of its pre-vote request that has no response. */
+    /** By peer, the term in which it isn't awaited: its pre-vote request has no response, or it has handed over. */
     private final Map<String, Long> silent = new HashMap<>();
 
     /** By peer, the term of its vote request that is in progress. */
@@ -72,6 +74,14 @@ final class SlowVotes implements PeerClient.Interceptor {
     /** Records that another node asks for a pre-vote. */
     void recordPreVoteOfRival(RequestVoteRequest request) {
         rivals.recordRequest(request.getServerId(), request.getTerm());
+    }
+
+    /**
+     * Records that the leader asks this node to succeed it. It may do that because its disk hangs, and would then never
+     * vote. If the request to another voter is lost, waiting for that leader would only delay the next round.
+     */
+    synchronized void recordTransfer(TimeoutNowRequest request) {
+        silent.put(request.getServerId(), request.getTerm() + 1);
     }
 
     /** Records a write of term and vote that has just ended. */

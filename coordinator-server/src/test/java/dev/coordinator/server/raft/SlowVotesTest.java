@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,30 @@ final class SlowVotesTest {
         send("n2", 5, true).fail();
 
         send("n2", 7, false);
+
+        assertThat(votes.isAwaitingVote()).isTrue();
+    }
+
+    @Test
+    void successorDoesNotWaitForTheFormerLeaderWhoseDiskMayHang() throws Exception {
+        votes.recordTransfer(
+                TimeoutNowRequest.newBuilder().setServerId("n1").setTerm(6).buildPartial());
+
+        send("n1", 7, false);
+        assertThat(votes.isAwaitingVote()).isFalse();
+
+        send("n2", 7, false);
+        assertThat(votes.isAwaitingVote()).isTrue();
+    }
+
+    @Test
+    void formerLeaderIsAwaitedAgainAfterItsResponseToAPreVote() throws Exception {
+        votes.recordTransfer(
+                TimeoutNowRequest.newBuilder().setServerId("n1").setTerm(6).buildPartial());
+        send("n1", 7, false);
+
+        send("n1", 8, true).respond();
+        send("n1", 8, false);
 
         assertThat(votes.isAwaitingVote()).isTrue();
     }
