@@ -40,6 +40,12 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     /** Limit of pending requests. */
     static final int MAX_IN_FLIGHT = 1024;
 
+    /**
+     * Number of pending requests above which no renewal is {@linkplain Urgency#routine routine}. Waiting renewals would
+     * otherwise fill a busy session, and an urgent request behind them would not be read.
+     */
+    static final int MAX_IN_FLIGHT_FOR_ROUTINE = MAX_IN_FLIGHT / 8;
+
     /** Limit of messages that the client has not read. */
     static final int MAX_UNSENT = 1024;
 
@@ -177,6 +183,11 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         return ApiErrors.invalidFields(violations);
     }
 
+    private Urgency urgencyOf(Command command) {
+        Urgency urgency = instances.urgencyOf(command);
+        return urgency.isNow() || inFlight.size() <= MAX_IN_FLIGHT_FOR_ROUTINE ? urgency : Urgency.SOON;
+    }
+
     private void submit(long id, Command command, FencingTokenIssuer.TokenRequest requested) {
         if (command instanceof Command.CheckIn checkIn && !instances.reserve(instanceOf(checkIn))) {
             requestFinished(id);
@@ -184,7 +195,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             sendError(id, ApiErrors.limitReached("instances", "instances in one session", instances.maxInstances()));
             return;
         }
-        Urgency urgency = isNextPatient ? Urgency.SOON : instances.urgencyOf(command);
+        Urgency urgency = isNextPatient ? Urgency.SOON : urgencyOf(command);
         isNextPatient = false;
         services.commands().submit(caller, command, urgency, new CommandCallback() {
             @Override

@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -21,6 +23,7 @@ import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +66,25 @@ final class SessionTest {
         assertThat(renewed.getReason()).isEqualTo(RoleReason.ROLE_REASON_RENEWED);
         assertThat(renewed.getEpoch()).isEqualTo(granted.getEpoch());
         assertThat(renewed.getPrimary().getConfirmed()).isTrue();
+    }
+
+    @Test
+    void busySessionDoesNotFillUpWithRoutineRenewals() {
+        Client client = new Client();
+        CheckInResponse granted = client.checkIn(1, checkIn("orders", "a", 11, 1));
+        node.log.time.advance(Duration.ofMillis(granted.getNextCheckInMs()));
+        node.log.holdBack();
+
+        int limit = Session.MAX_IN_FLIGHT_FOR_ROUTINE;
+        for (int id = 2; id < 2 + limit; id++) {
+            client.renew(id, granted.getHandle(), id, granted.getEpoch());
+        }
+        await("the renewals").until(() -> node.log.heldBack() == limit);
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.routine(new PoolName("orders")));
+
+        client.renew(2 + limit, granted.getHandle(), 2 + limit, granted.getEpoch());
+        await("one more").until(() -> node.log.heldBack() == limit + 1);
+        assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
     }
 
     /**
