@@ -49,7 +49,7 @@ public record InstanceId(String value) implements Comparable<InstanceId> {
     /** Replaces the generated method, which is slow until the JIT has compiled it; every check-in compares ids. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof InstanceId that && value.equals(that.value);
+        return other == this || (other instanceof InstanceId that && value.equals(that.value));
     }
 
     @Override

@@ -285,8 +285,8 @@ final class Pool {
     boolean isHeldBy(Instance instance) {
         LeaseGrant leaseGrant = grant();
         return leaseGrant != null
-                && leaseGrant.primary().equals(instance.id())
-                && leaseGrant.incarnation().equals(instance.incarnation());
+                && leaseGrant.incarnation().equals(instance.incarnation())
+                && leaseGrant.primary().equals(instance.id());
     }
 
     /** Epoch that this run holds, even if another incarnation has replaced it. */
@@ -349,6 +349,15 @@ final class Pool {
         return leaseState instanceof LeaseState.Designated designated
                 ? designated.instance().equals(id)
                 : isPrimary(id);
+    }
+
+    /** The instance that holds the lease, or gets it with its next check-in. */
+    Optional<Instance> primaryOrDesignated() {
+        if (leaseState instanceof LeaseState.Designated designated) {
+            return instance(designated.instance());
+        }
+        LeaseGrant leaseGrant = grant();
+        return leaseGrant == null ? Optional.empty() : instance(leaseGrant.primary());
     }
 
     /** Whether this instance was the last to hold the lease. */
@@ -477,6 +486,9 @@ final class Pool {
 
         private static final Instance[] NONE = {};
 
+        /** Up to this size, a scan reads hardly more instances than a binary search. */
+        private static final int MAX_SCANNED = 8;
+
         private Instance[] byId = NONE;
 
         @Override
@@ -489,7 +501,19 @@ final class Pool {
             return byId.length;
         }
 
+        /**
+         * Every check-in looks up the primary, whose grant usually has the very object that is the id of its instance.
+         * Finding that object is quicker than comparing texts, which are rarely in the processor's cache.
+         */
+        @SuppressWarnings("ReferenceEquality")
         Optional<Instance> find(InstanceId id) {
+            if (byId.length <= MAX_SCANNED) {
+                for (Instance instance : byId) {
+                    if (instance.id() == id) {
+                        return Optional.of(instance);
+                    }
+                }
+            }
             int index = search(id);
             return index < 0 ? Optional.empty() : Optional.of(byId[index]);
         }

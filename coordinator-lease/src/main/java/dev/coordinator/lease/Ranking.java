@@ -108,10 +108,11 @@ final class Ranking implements Comparator<Instance> {
 
     /** The best two instances, without the primary or the designated one. */
     List<InstanceId> nextInLine() {
+        Instance current = pool.primaryOrDesignated().orElse(null);
         Instance first = null;
         Instance second = null;
         for (Instance instance : pool.instances()) {
-            if (!mayBecomePrimary(instance) || pool.isPrimaryOrDesignated(instance.id())) {
+            if (instance == current || !mayBecomePrimary(instance)) {
                 continue;
             }
             if (first == null || compare(instance, first) < 0) {
