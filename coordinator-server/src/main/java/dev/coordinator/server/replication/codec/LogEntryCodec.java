@@ -36,9 +36,9 @@ public final class LogEntryCodec {
      */
     public static LogEntry decode(byte[] bytes) {
         try {
-            Entry entry = Entry.parseFrom(bytes);
+            Entry entry = UnknownFieldCheck.parseKnownFields(Entry.parser(), bytes);
             requireFormat(entry.getFormat());
-            UnknownFieldCheck.check(entry);
+            UnknownFieldCheck.requireNothingSkipped(entry, bytes);
             EntryTimestamp entryTimestamp = new EntryTimestamp(new ClusterTime(entry.getStampMs()), entry.getWallMs());
             return new LogEntry(
                     entryTimestamp,

@@ -52,9 +52,10 @@ public final class PeerMessageCodec {
      */
     public static PeerMessage decode(byte[] bytes) {
         try {
-            dev.coordinator.journal.v1.PeerMessage in = dev.coordinator.journal.v1.PeerMessage.parseFrom(bytes);
+            dev.coordinator.journal.v1.PeerMessage in =
+                    UnknownFieldCheck.parseKnownFields(dev.coordinator.journal.v1.PeerMessage.parser(), bytes);
             LogEntryCodec.requireFormat(in.getFormat());
-            UnknownFieldCheck.check(in);
+            UnknownFieldCheck.requireNothingSkipped(in, bytes);
             return switch (in.getMessageCase()) {
                 case FORWARD ->
                     new PeerMessage.Forward(

@@ -2,7 +2,11 @@ package dev.coordinator.server.replication.codec;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +23,26 @@ final class UnknownFieldCheck {
     private static final Map<Descriptor, List<FieldDescriptor>> MESSAGE_FIELDS = new ConcurrentHashMap<>();
 
     private UnknownFieldCheck() {}
+
+    /** Parses a message and skips its unknown fields. {@link #requireNothingSkipped} must follow. */
+    static <M extends Message> M parseKnownFields(Parser<M> parser, byte[] bytes)
+            throws InvalidProtocolBufferException {
+        return DiscardUnknownFieldsParser.wrap(parser).parseFrom(bytes);
+    }
+
+    /**
+     * Like {@link #check}, but usually without its reflection, which is slow. If the known fields alone
+     * give the same bytes again, there are no others. Different bytes prove nothing, because a message has several
+     * encodings.
+     *
+     * @param known what {@link #parseKnownFields} has made of the bytes
+     * @throws DecodingException with the first message that has an unknown field
+     */
+    static void requireNothingSkipped(Message known, byte[] bytes) throws InvalidProtocolBufferException {
+        if (!Arrays.equals(known.toByteArray(), bytes)) {
+            check(known.getParserForType().parseFrom(bytes));
+        }
+    }
 
     /**
      * Checks a message and all messages within it.

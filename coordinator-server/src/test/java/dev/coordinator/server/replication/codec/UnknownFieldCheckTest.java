@@ -1,7 +1,9 @@
 package dev.coordinator.server.replication.codec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -13,6 +15,7 @@ import dev.coordinator.journal.v1.PoolState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +32,17 @@ final class UnknownFieldCheckTest {
                 .isInstanceOf(DecodingException.class)
                 .hasMessage(path.get(path.size() - 1).getMessageType().getName()
                         + " has fields that this release does not know: [99]");
+    }
+
+    /** Protobuf allows fields in any order, and two messages in a row are one. */
+    @Test
+    void knownFieldsAreAcceptedInAnotherEncoding() {
+        byte[] stampFirst = Bytes.concat(
+                Entry.newBuilder().setStampMs(7).build().toByteArray(),
+                Entry.newBuilder().setFormat(1).build().toByteArray());
+
+        assertThat(LogEntryCodec.decode(stampFirst).entryTimestamp().time().millis())
+                .isEqualTo(7);
     }
 
     static Stream<List<FieldDescriptor>> messagesWithinOthers() {
