@@ -52,7 +52,13 @@ final class TimedLogStorage extends RocksDBLogStorage {
     private record Compaction(long firstIndexKept, long dueNanos) {}
 
     /** The index is stored separately, because JRaft changes the id of its latest entry when it truncates the log. */
-    private record LastEntry(long index, LogEntry entry) {}
+    private record LastEntry(long index, LogEntry entry) {
+
+        /** Whether a write of these entries leaves this one as it is. */
+        boolean precedes(List<LogEntry> entries) {
+            return entries.isEmpty() || index < entries.get(0).getId().getIndex();
+        }
+    }
 
     /** @param fatalErrorLatch raised if JRaft overwrites an applied entry */
     TimedLogStorage(
@@ -84,7 +90,8 @@ final class TimedLogStorage extends RocksDBLogStorage {
         times.writeStarted();
         work.begin();
         try {
-            lastEntry = Optional.empty();
+            // The leader looks the last entry up during this write, to send the new ones to its followers.
+            lastEntry = lastEntry.filter(last -> last.precedes(entries));
             int appended = super.appendEntries(entries);
 
             if (appended > 0) {
