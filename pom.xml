@@ -1008,6 +1008,7 @@
         <skipITs>true</skipITs>
         <spotless.check.skip>false</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
+        <packages.skip>true</packages.skip>
         <exec.skip>true</exec.skip>
         <mdep.skip>true</mdep.skip>
       </properties>
