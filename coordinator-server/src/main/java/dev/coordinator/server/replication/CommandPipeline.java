@@ -416,8 +416,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     /**
      * A batch of this node was applied, so the next may be sent. The other nodes learn with the next entry that it is
-     * committed. That may take a while, so those that wait for it get an entry at once, and urgent changes are sent to
-     * them ahead of the log.
+     * committed. That may take a while, so those that wait for it get {@linkplain #notifyFollowers an empty entry},
+     * and urgent changes are sent to them ahead of the log.
      */
     private void applied(AppliedEntry entry, InFlightBatch batch) {
         List<Change> changes = entry.changes();
@@ -442,6 +442,21 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
         others.ifPresent(
                 peers -> peers.broadcast(PeerMessageCodec.encode(new PeerMessage.Announcement(entry.index(), urgent))));
+    }
+
+    /**
+     * Appends an empty batch if followers have yet to learn the commit index, and no batch is in flight. To be called
+     * whenever a batch has ended, after its callers have received their results: replicating the empty batch would delay
+     * them.
+     */
+    void notifyFollowers() {
+        synchronized (lock) {
+            if (leaderRoute instanceof LeaderRoute.Local local
+                    && local.routeState().isIdle()
+                    && local.routeState().isCommitNotifyPending()) {
+                appendNextBatch(local);
+            }
+        }
     }
 
     @Override
@@ -469,12 +484,12 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                 batchEnded(batch);
             }
             batch.failed(failure.toCommandFailure());
+            notifyFollowers();
         });
     }
 
     /**
-     * Removes a batch from the count of those in flight. When none is left and followers have yet to learn the commit
-     * index, appends an empty batch that tells them. Under the lock.
+     * Removes a batch from the count of those in flight, and appends the commands that wait for that. Under the lock.
      *
      * <p>The batch may belong to an earlier leadership than the current one, even in the same term: after a leadership
      * transfer that timed out, the node is the leader again in its old term.
@@ -482,11 +497,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private void batchEnded(InFlightBatch batch) {
         commandQueue.release(batch.commands());
         batch.route().routeState().batchEnded(!batch.commands().isEmpty());
-        if (leaderRoute instanceof LeaderRoute.Local local) {
+        if (leaderRoute instanceof LeaderRoute.Local) {
             dispatch();
-            if (local.routeState().isIdle() && local.routeState().isCommitNotifyPending()) {
-                appendNextBatch(local);
-            }
         }
     }
 

@@ -93,6 +93,8 @@ public final class Replica implements ReplicatedStateMachine {
                 new ChangeNotifier(changeListener),
                 // The callers receive their results.
                 entry -> entry.batch().ifPresent(batch -> batch.completed(entry)),
+                // Followers that wait for the entry learn that it is committed.
+                entry -> commandPipeline.notifyFollowers(),
                 // The next tick is scheduled.
                 ticker,
                 // Linearizable reads that wait for the entry run.

@@ -10,8 +10,10 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.LeaderRoute.InFlightBatches;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -389,6 +391,41 @@ final class CommandPipelineTest {
         assertThat(commands(pipelineFixture)).containsExactly(0);
         pipelineFixture.log.commit(pipelineFixture.replica);
         assertThat(pipelineFixture.log.waiting()).isZero();
+    }
+
+    @Test
+    void callerGetsItsResultBeforeTheTickThatPublishesItsChange() {
+        PipelineFixture pipelineFixture = PipelineFixture.leading();
+        List<Integer> entriesInFlightAtResult = new ArrayList<>();
+        pipelineFixture.commandPipeline.submit(
+                QuotaKey.LEADER, PipelineFixture.checkIn("p", "a"), Urgency.NOW, new CommandCallback() {
+                    @Override
+                    public void completed(long logIndex, CommandResult commandResult) {
+                        entriesInFlightAtResult.add(pipelineFixture.log.waiting());
+                    }
+
+                    @Override
+                    public void failed(CommandFailure failure) {}
+                });
+
+        pipelineFixture.log.commit(pipelineFixture.replica);
+
+        assertThat(entriesInFlightAtResult).containsExactly(0);
+        assertThat(commands(pipelineFixture)).containsExactly(0);
+    }
+
+    /** The second entry was sent before the first was committed, so it couldn't have published that commit. */
+    @Test
+    void commitOfAChangeIsPublishedWhenTheLastEntryInFlightFails() {
+        PipelineFixture pipelineFixture = PipelineFixture.leading();
+        pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
+        pipelineFixture.commandPipeline.proposeDeliveryProgress(DeliveryProgressUpdate.NONE);
+        pipelineFixture.log.commit(pipelineFixture.replica);
+
+        pipelineFixture.log.fail(AppendFailure.BUSY);
+        pipelineFixture.callbackExecutor.drain();
+
+        assertThat(commands(pipelineFixture)).containsExactly(0);
     }
 
     @Test
