@@ -447,7 +447,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     /**
      * Appends an empty batch if followers have yet to learn the commit index, and no batch is in flight. To be called
      * whenever a batch has ended, after its callers have received their results: replicating the empty batch would delay
-     * them.
+     * the callers.
      */
     void notifyFollowers() {
         synchronized (lock) {
