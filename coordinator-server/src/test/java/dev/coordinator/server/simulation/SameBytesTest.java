@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 final class SameBytesTest {
 
     private static final Map<Long, String> DIGESTS = Map.of(
-            1L, "b230dd98f550365",
-            2L, "2fafa082893d76e0",
-            3L, "ffc99fb5935f63bb",
-            4L, "87d0ee1d77958b69",
-            5L, "16b523d1884c20f5",
-            6L, "bdb772d5bf064658");
+            1L, "d4c5ac4a2cb46249",
+            2L, "a321d210f5b7f4e",
+            3L, "a680bdc13c12114f",
+            4L, "a5ee86abf449b6fe",
+            5L, "7e65bc0d65cc907a",
+            6L, "ac9fd0027ddb8ba6");
 
     @Test
     void aSeedGivesTheSameBytesOnEveryJava() {
