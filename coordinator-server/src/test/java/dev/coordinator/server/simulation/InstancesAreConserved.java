@@ -21,7 +21,7 @@ final class InstancesAreConserved implements LogInvariant {
     public void check(AppliedCommand appliedCommand) {
         appliedCommand
                 .sender()
-                .filter(sender -> wasAnswered(appliedCommand))
+                .filter(sender -> wasAnswered(appliedCommand) && !wasReplaced(appliedCommand, sender))
                 .ifPresent(sender -> require(
                         AppliedCommand.instance(appliedCommand.after(), sender.pool(), sender.instance())
                                 .isPresent(),
@@ -43,6 +43,16 @@ final class InstancesAreConserved implements LogInvariant {
     private static boolean wasAnswered(AppliedCommand appliedCommand) {
         CommandResult commandResult = appliedCommand.processed().orElseThrow().commandResult();
         return commandResult instanceof CommandResult.CheckInResult || commandResult instanceof CommandResult.Left;
+    }
+
+    /**
+     * The requests of a replaced run don't end the silence of its instance. If that is past its retention, and was kept
+     * only for this run's lease, it is forgotten as soon as the run releases the lease.
+     */
+    private static boolean wasReplaced(AppliedCommand appliedCommand, AppliedCommand.Sender sender) {
+        return AppliedCommand.instance(appliedCommand.before(), sender.pool(), sender.instance())
+                .filter(instance -> instance.superseded().contains(sender.incarnationId()))
+                .isPresent();
     }
 
     /** True after most steps. */

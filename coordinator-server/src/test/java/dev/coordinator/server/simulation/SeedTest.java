@@ -27,4 +27,9 @@ final class SeedTest {
     void seedsThatOnceFailedSucceed() {
         assertThat(Simulation.run(1_797_561_294_237_570L).events()).isPositive();
     }
+
+    @Test
+    void instanceMayBeForgottenWhenItsReplacedRunReleasesTheLease() {
+        assertThat(Simulation.run(225).events()).isPositive();
+    }
 }
