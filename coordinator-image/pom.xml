@@ -168,6 +168,7 @@
           <container>
             <entrypoint>
               <part>bash</part>
+              <part>-p</part>
               <part>/opt/coordinator/deploy/container/entrypoint.sh</part>
             </entrypoint>
             <environment>

@@ -1,8 +1,15 @@
-#!/usr/bin/env bash
+#!/bin/bash -p
 # Demo of Coordinator on one machine: builds it, starts three nodes, an agent and a pool, and shows a failover.
 # Usage: deploy/quickstart.sh --help
 #
 # Needs Linux, bash 4, GNU coreutils, a JDK and Maven. /proc shows whether a process to be stopped belongs to the demo.
+
+# The caller's shell settings must not change this script. With -p, bash ignores BASH_ENV, options and exported functions.
+[[ $- == *p* ]] || exec "$BASH" -p -- "$0" "$@"
+unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT
+export -n BASHOPTS SHELLOPTS
+# Basic tools come from the system, even if the PATH lacks them or has other programs of these names.
+for tool in {/bin,/usr/bin}/{cat,cp,date,dirname,env,grep,id,mkdir,mv,nohup,readlink,realpath,rm,sed,setsid,sleep,stat,tail,timeout,tr}; do [[ ! -x $tool ]] || hash -p "$tool" "${tool##*/}"; done
 set -euo pipefail
 
 usage() {

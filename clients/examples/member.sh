@@ -1,10 +1,18 @@
-#!/usr/bin/env bash
+#!/bin/bash -p
 # Instance of a pool. Needs bash, curl, jq and Linux.
 #
 #     COORDINATOR_URLS=http://n1:7402,http://n2:7402,http://n3:7402 ./member.sh POOL INSTANCE
 #
 # Guide: docs/guide/clients.md To run a program only while this instance is primary, use `coordctl run`. It also stops
 # programs that ignore TERM, and when it is killed itself.
+
+# The caller's shell settings must not change this script. With -p, bash ignores BASH_ENV, options and exported functions.
+[[ $- == *p* ]] || exec "$BASH" -p -- "$0" "$@"
+unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT
+export -n BASHOPTS SHELLOPTS
+PATH=${PATH:+$PATH:}/usr/local/bin:/usr/bin:/bin
+# Basic tools come from the system, even if the PATH lacks them or has other programs of these names.
+for tool in {/bin,/usr/bin}/{grep,head,mktemp,od,rm,sed,shuf,sleep,tr}; do [[ ! -x $tool ]] || hash -p "$tool" "${tool##*/}"; done
 set -u
 
 # URLs are separated by commas or spaces; "http://" may be omitted. `docker --env-file` keeps quotes and carriage

@@ -19,4 +19,4 @@ ENV PATH=/opt/coordinator/bin:/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/b
 USER 10001:10001
 VOLUME /var/lib/coordinator
 EXPOSE 7400 7401 7402
-ENTRYPOINT ["bash", "/opt/coordinator/deploy/container/entrypoint.sh"]
+ENTRYPOINT ["bash", "-p", "/opt/coordinator/deploy/container/entrypoint.sh"]

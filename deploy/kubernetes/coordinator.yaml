@@ -149,18 +149,18 @@ spec:
       containers:
         - name: node
           image: "coordinator:1.1.0"
-          command: [bash, -c]
+          command: [bash, -p, -c]
           args:
             - |
               rm -f /tmp/http.sock # That of a killed node would fail the liveness probe during a long start.
               start=/opt/coordinator/deploy/container/entrypoint.sh
               if ((${COORDINATOR_NODE_ID##*-} < 3)); then
-                exec bash "$start"
+                exec bash -p "$start"
               fi
               # Later pods join the running cluster. They need to know only themselves.
               host=$COORDINATOR_NODE_ID.coordinator-nodes.$NAMESPACE.svc
               export COORDINATOR_CLUSTER_NODES="[{id: $COORDINATOR_NODE_ID, raft: \"$host:7401\", api: \"$host:7400\"}]"
-              exec bash "$start" join
+              exec bash -p "$start" join
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -192,6 +192,7 @@ spec:
             exec:
               command:
                 - bash
+                - -p
                 - -c
                 - "[[ ! -S /tmp/http.sock ]] || curl -fsS --unix-socket /tmp/http.sock http://localhost/livez"
             initialDelaySeconds: 60

@@ -43,7 +43,7 @@ spec:
         - name: primary
           image: registry.example/coordinator:VERSION # docs/operate/containers.md
           securityContext: *restricted
-          command: [bash, /opt/coordinator/deploy/kubernetes/label-primary]
+          command: [bash, -p, /opt/coordinator/deploy/kubernetes/label-primary]
           args:
             - --pool=reports
             - --id=$(POD_NAME)
@@ -61,7 +61,7 @@ spec:
           # Takes the pod out of the Service if its label can't be removed.
           readinessProbe:
             exec:
-              command: [bash, /opt/coordinator/deploy/kubernetes/label-primary, --ready]
+              command: [bash, -p, /opt/coordinator/deploy/kubernetes/label-primary, --ready]
             periodSeconds: 3
             timeoutSeconds: 5
             failureThreshold: 2

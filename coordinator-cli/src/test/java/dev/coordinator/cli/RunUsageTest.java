@@ -44,14 +44,12 @@ class RunUsageTest {
         node.answers(PoolServiceGrpc.getGetPoolMethod(), question -> answer);
     }
 
-    /** The command looks for these programs, but starts none of them. */
+    /** The command looks for this program, but doesn't start it. */
     @BeforeEach
-    void installEmptyPrograms() throws IOException {
+    void installEmptyProgram() throws IOException {
         Path programs = Files.createDirectory(folder.resolve("bin"));
-        for (String name : List.of("true", "bash", "setsid", "flock", "sh")) {
-            Files.setPosixFilePermissions(
-                    Files.createFile(programs.resolve(name)), PosixFilePermissions.fromString("rwx------"));
-        }
+        Files.setPosixFilePermissions(
+                Files.createFile(programs.resolve("true")), PosixFilePermissions.fromString("rwx------"));
         cli.with("PATH", programs.toString());
     }
 

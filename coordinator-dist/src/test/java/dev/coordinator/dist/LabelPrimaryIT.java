@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.ShellSetting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,13 +39,14 @@ final class LabelPrimaryIT {
 
     /** Starts the program. Once the pod has its label, runs the probe, and ends the program as at the end of a lease. */
     private static final String COORDCTL = """
-            #!/bin/bash
+            #!/bin/bash -p
+            PATH=/usr/bin:/bin
             echo "$@" >"${0%/*}/arguments"
             while [[ $1 != -- ]]; do shift; done
             shift
             setsid "$@" &
             until [[ -e ${0%/*}/labelled ]] || ((SECONDS > 50)); do sleep 0.01; done
-            "$1" "$2" --ready
+            "$1" "$2" "$3" --ready
             probe=$?
             kill -s "$SIGNAL" -- -$!
             wait $!
@@ -184,7 +186,8 @@ final class LabelPrimaryIT {
                 .redirectOutput(folder.resolve("log").toFile());
         builder.command().addAll(List.of(arguments));
         Map<String, String> environment = builder.environment();
-        environment.put("PATH", folder + ":" + System.getenv("PATH"));
+        environment.putAll(ShellSetting.all(folder)); // None of them may matter.
+        environment.put("PATH", folder + ":" + environment.get("PATH"));
         environment.put("TMPDIR", folder.toString());
         environment.put("SIGNAL", signal);
         environment.put("POD_NAME", "reports-7");

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cron;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.cli.run.SystemTool;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * User of this host as whom a job runs.
@@ -23,13 +23,12 @@ record Account(String name, String uid, String gid, String home, boolean isOther
     /**
      * Looks a user up as other programs do, so also in LDAP.
      *
-     * @param path the variable PATH
      * @throws IllegalArgumentException if this process can't run a job as that user
      */
-    static Account find(String name, String path, Time time) {
+    static Account find(String name, Time time) {
         try {
             Account account = parse(name, passwdLine(name, time), ownUid());
-            if (account.isOther() && !isOnPath("setpriv", path)) {
+            if (account.isOther() && !SystemTool.SETPRIV.isInstalled()) {
                 throw new IllegalArgumentException(
                         "a job of another user needs setpriv (package util-linux) on the PATH");
             }
@@ -53,11 +52,13 @@ record Account(String name, String uid, String gid, String home, boolean isOther
 
     /** Words before a command that run it as this user, in the same process. */
     List<String> commandPrefix() {
-        return isOther ? List.of("setpriv", "--reuid=" + uid, "--regid=" + gid, "--init-groups", "--") : List.of();
+        return isOther
+                ? List.of(SystemTool.SETPRIV.path(), "--reuid=" + uid, "--regid=" + gid, "--init-groups", "--")
+                : List.of();
     }
 
     private static String passwdLine(String name, Time time) throws IOException {
-        Process getent = new ProcessBuilder("getent", "--", "passwd", name)
+        Process getent = new ProcessBuilder(SystemTool.GETENT.path(), "--", "passwd", name)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
@@ -77,9 +78,5 @@ record Account(String name, String uid, String gid, String home, boolean isOther
                 .map(line -> Splitter.on('\t').splitToList(line).get(2))
                 .findFirst()
                 .orElseThrow(() -> new IOException("/proc/self/status shows no user id"));
-    }
-
-    private static boolean isOnPath(String program, String path) {
-        return Stream.of(path.split(":", -1)).anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 }

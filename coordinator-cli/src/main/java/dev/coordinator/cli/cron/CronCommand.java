@@ -133,11 +133,7 @@ public final class CronCommand extends CliCommand {
         RunLog log = new RunLog(context);
         Dialect dialect = new Dialect(hasSeconds, hasUserColumn, zone());
         JobSpecs specs = new JobSpecs(
-                member(),
-                catchUp,
-                repeatsInterrupted,
-                user -> Account.find(user, context.environmentVariable("PATH"), context.time()),
-                log::output);
+                member(), catchUp, repeatsInterrupted, user -> Account.find(user, context.time()), log::output);
         CrontabFile file = new CrontabFile(path, context.time());
         if (check) {
             return check(requireValid(() -> CrontabParser.parse(file.read(), dialect)), specs);

@@ -3,6 +3,7 @@ package dev.coordinator.cli.cron;
 import dev.coordinator.cli.run.CronLine;
 import dev.coordinator.cli.run.Detachment;
 import dev.coordinator.cli.run.SupervisedJob.JobSpec;
+import dev.coordinator.cli.run.SystemTool;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
@@ -45,26 +46,30 @@ record JobSpecs(
 
     /**
      * Script that runs as the job's user and starts the job's shell. It exports the crontab's variables. Bash can't export
-     * some of them, such as UID, so the script passes these to {@code env}.
+     * some of them, such as UID, so the script passes these to {@code env}. So it does with those that replace a variable
+     * which {@code env} restores, such as PATH.
      *
      * <p>The job starts in its home directory. If the crontab sets HOME, that directory must exist. Some accounts
      * have no home directory, and their jobs start in {@code /}.
      */
     private static final String START_SHELL = """
+            coordctl_find_changes
+            coordctl_changed=" ${coordctl_restore[*]%%=*} " coordctl_all=() coordctl_rest=() coordctl_shell=$SHELL
             [[ $HOME ]] || { unset HOME; export HOME=~; }
             [[ $LOGNAME ]] || export LOGNAME=$(id -un 2>/dev/null)
-            coordctl_all=() coordctl_rest=()
             for coordctl_each in "${!COORDCTL_CRONTAB_@}"; do
               coordctl_all+=("${!coordctl_each}")
+              [[ ${!coordctl_each} != SHELL=* ]] || coordctl_shell=${!coordctl_each#*=}
               unset "$coordctl_each"
             done
+            coordctl_set_command "$coordctl_shell" -c "$2"
             for coordctl_each in "${coordctl_all[@]}"; do
-              [[ ${coordctl_each%%=*} != *[![:alnum:]_]* ]] && command export "$coordctl_each" 2>/dev/null ||
-                coordctl_rest+=("$coordctl_each")
+              coordctl_name=${coordctl_each%%=*}
+              [[ $coordctl_name != *[![:alnum:]_]* && $coordctl_changed != *" $coordctl_name "* ]] &&
+                command export "$coordctl_each" 2>/dev/null || coordctl_rest+=("$coordctl_each")
             done
             if [[ $1 == required || -d $HOME ]]; then cd -- "$HOME" || exit; else cd /; fi
-            ((${#coordctl_rest[@]} == 0)) || exec /usr/bin/env -- "${coordctl_rest[@]}" "$SHELL" -c "$2"
-            exec -- "$SHELL" -c "$2"
+            exec /usr/bin/env "${coordctl_restore[@]}" "${coordctl_rest[@]}" "PWD=$PWD" "${coordctl_command[@]}"
             """;
 
     /** @throws IllegalArgumentException if a job can't run on this host. The message names its line */
@@ -95,7 +100,8 @@ record JobSpecs(
         List<String> command =
                 new ArrayList<>(account.map(Account::commandPrefix).orElse(List.of()));
         String home = entry.variables().containsKey("HOME") ? "required" : "optional";
-        command.addAll(List.of("bash", "-p", "-c", START_SHELL, "cron", home, entry.command()));
+        command.addAll(SystemTool.startScript(START_SHELL));
+        command.addAll(List.of("cron", home, entry.command()));
         boolean isOwnUser = account.filter(Account::isOther).isEmpty();
         return new JobSpec(
                 JobAnnouncement.addTo(member(name), List.of(definition)),

@@ -19,13 +19,14 @@ final class HostInfo {
     private HostInfo() {}
 
     /** Requires the tools of the watchdog script, and a clock that counts suspensions of the machine. */
-    static void requireTools(String path) {
+    static void requireTools() {
         if (!Files.isReadable(Path.of("/proc/uptime"))) {
             throw new RunRejectedException(
                     ExitStatus.FAILED, "'coordctl run' needs Linux with a readable /proc/uptime.");
         }
-        List<String> missing = Stream.of("bash", "setsid", "flock", "sh")
-                .filter(tool -> findOnPath(tool, path).noneMatch(Files::isExecutable))
+        List<String> missing = Stream.of(SystemTool.BASH, SystemTool.SETSID, SystemTool.FLOCK, SystemTool.SH)
+                .filter(tool -> !tool.isInstalled())
+                .map(SystemTool::fileName)
                 .toList();
         if (!missing.isEmpty()) {
             throw new RunRejectedException(

@@ -44,7 +44,7 @@ public final class JobHost implements AutoCloseable {
      * @throws RunRejectedException if this host can't run programs, or the same instance already runs here
      */
     public static JobHost open(CommandContext context, Path root, Member member, Consumer<String> reporter) {
-        HostInfo.requireTools(context.environmentVariable("PATH"));
+        HostInfo.requireTools();
         StateDirectory directory =
                 StateDirectory.open(root, member.pool(), member.instanceId(), HostInfo.name(), reporter);
         try {

@@ -49,7 +49,7 @@ record ProcessSpec(
 
     /** A command line for the shell. */
     static ProcessSpec shellCommand(String line, Map<String, String> environment) {
-        return new ProcessSpec(List.of("sh", "-c", line), environment);
+        return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment);
     }
 
     /** Adds the variables for the epoch of a lease, and the reason for the start. */

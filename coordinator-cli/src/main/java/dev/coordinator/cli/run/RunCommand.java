@@ -123,7 +123,7 @@ public final class RunCommand extends CliCommand {
 
     private int run() throws InterruptedException {
         Member member = memberOptions.member(pool, instance);
-        HostInfo.requireTools(context.environmentVariable("PATH"));
+        HostInfo.requireTools();
         HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
         Path root = stateOptions.root(context);
         Optional<TokenFileConfig> token = resource.isEmpty()

@@ -10,7 +10,7 @@ final class UnwatchedProcess {
     private UnwatchedProcess() {}
 
     static Process start(ProcessSpec spec, ProcessBuilder.Redirect output) throws IOException {
-        List<String> command = new ArrayList<>(List.of("setsid"));
+        List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
         command.addAll(spec.command());
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(output).redirectError(output);

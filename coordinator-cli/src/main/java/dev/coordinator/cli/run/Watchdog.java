@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -71,11 +70,11 @@ final class Watchdog {
             Runnable onWatching,
             UptimeClock uptimeClock)
             throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder("setsid", "bash", "-s", "--", NAME).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = SystemTool.SETSID
+                .isolated(SystemTool.BASH.path(), "-s", "--", NAME)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().put(LOCK, lock.toString());
         builder.environment().put(CLOCK_OFFSET, Long.toString(uptimeClock.offset()));
-        builder.environment().remove("BASH_ENV"); // Otherwise bash first runs the script that it names.
         Watchdog watchdog = new Watchdog(builder.start(), uptimeClock);
         Thread reader = new Thread(() -> watchdog.read(onWatching), NAME);
         reader.setDaemon(true);
@@ -218,8 +217,8 @@ final class Watchdog {
     /** Sends a signal to one process group, without a watchdog. */
     static void signalGroup(long group, String name) {
         try {
-            Process kill = new ProcessBuilder(
-                            List.of("bash", "-c", "kill -s \"$1\" -- \"-$2\"", "bash", name, Long.toString(group)))
+            Process kill = SystemTool.BASH
+                    .isolated("-c", "kill -s \"$1\" -- \"-$2\"", "bash", name, Long.toString(group))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             kill.getOutputStream().close();

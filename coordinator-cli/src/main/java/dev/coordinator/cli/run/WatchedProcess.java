@@ -95,12 +95,9 @@ final class WatchedProcess {
             throws IOException {
         String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
-        List<String> command = new ArrayList<>(List.of(
-                "setsid",
-                "bash",
-                "-p", // Ignores BASH_ENV.
-                "-c",
-                Watchdog.resource("program.sh"),
+        List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
+        command.addAll(SystemTool.startScript(Watchdog.resource("program.sh")));
+        command.addAll(List.of(
                 "coordctl-run",
                 lock.toString(),
                 startToken,

@@ -1,8 +1,13 @@
-#!/usr/bin/env bash
+#!/bin/bash -p
 # Reads and writes the checkpoints of a pool, for a program of `coordctl run`. That puts it into a directory with these files:
 #   values       "PID MAY_BE_OLD", then "NAME VALUE" per checkpoint, escaped for printf %b. Exists while the instance is primary
 #   ID.request   epoch, names and values, each ended by a null byte
 #   ID.reply     an empty line if the write is confirmed, otherwise why not
+# The caller's shell settings must not change this script. With -p, bash ignores BASH_ENV, options and exported functions.
+[[ $- == *p* ]] || exec "$BASH" -p -- "$0" "$@"
+unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT
+export -n BASHOPTS SHELLOPTS
+LC_ALL=C PATH=/usr/bin:/bin${PATH:+:$PATH}
 set -u
 directory=${0%/*}
 
@@ -30,7 +35,7 @@ main() { # ARGUMENT...
   { exec 3<"$directory/values" && read -r coordctl may_be_old <&3; } 2>/dev/null || fail 1 "NOT_PRIMARY: there are no checkpoints"
   case ${1:-}:$# in
     get:2)
-      while LC_ALL=C IFS= read -r line <&3; do
+      while IFS= read -r line <&3; do
         [[ $line != "$2 "* ]] || printf '%b\n' "${line#* }"
       done
       ;;

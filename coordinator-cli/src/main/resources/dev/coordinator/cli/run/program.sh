@@ -1,12 +1,10 @@
-# Waits until the watchdog watches this process, and then becomes the program of `coordctl run`. Run by `bash -p -c` with these arguments:
+# Waits until the watchdog watches this process, and then becomes the program of `coordctl run`. Follows environment.sh, and has these arguments:
 #   LOCK     the file that the program keeps locked; its line ends with WORD once the program may start
 #   WORD     the start token
 #   PARENT   process id of coordctl; this script exits if coordctl has died
 #   IGNORED  numbers of the signals that coordctl's caller ignores, separated by spaces
 #   LAST     0, or the number of last arguments of coordctl that are the command: they may contain bytes that Java can't pass on
 #   COMMAND...
-#
-# The program inherits this environment, so all variables but one are local.
 
 # Java blocks QUIT in child processes, and bash can't unblock a signal. A recent `env` can. Otherwise `sh` does on some systems, after it has waited
 # for a process; but it drops variables with a dot in their names.
@@ -18,18 +16,17 @@ unblock_quit() { # IGNORED
   ((blocked & 4)) || return 0
   [[ " $1 " != *" 3 "* ]] || options+=(--ignore-signal=QUIT)
   if env "${options[@]}" true 2>/dev/null; then
-    # `env` interprets a first argument with a `=` as a variable, even after `--`.
-    [[ ${coordctl_command[0]} != *=* ]] || coordctl_command=(bash -p -c 'exec -- "$0" "$@"' "${coordctl_command[@]}")
-    coordctl_command=(env "${options[@]}" -- "${coordctl_command[@]}")
+    coordctl_env+=("${options[@]}")
   else
-    coordctl_command=(sh -c 'env true; exec "$@"' sh "${coordctl_command[@]}")
+    coordctl_env=(sh -c '/usr/bin/env true; exec "$@"' sh "${coordctl_env[@]}")
   fi
 }
 
 prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
   local lock=$1 word=$2 parent=$3 ignored=$4 last=$5 line stat
   shift 5
-  coordctl_command=("$@")
+  coordctl_command=("$@") coordctl_env=(env)
+  coordctl_find_changes
   while :; do
     IFS= read -r line <"$lock"
     IFS= read -r stat <"/proc/$$/stat"
@@ -40,11 +37,12 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
   done
   if ((last)); then
     coordctl_command=()
-    while LC_ALL=C IFS= read -r -d '' line; do
+    while IFS= read -r -d '' line; do
       coordctl_command+=("$line")
     done <"/proc/$parent/cmdline"
     coordctl_command=("${coordctl_command[@]: -last}")
   fi
+  coordctl_set_command "${coordctl_command[@]}"
   unblock_quit "$ignored"
   # A signal that arrives before the program has started must not end this script. Handlers end with exec; ignored signals stay ignored.
   trap : HUP USR1 USR2 WINCH
@@ -53,4 +51,4 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
 }
 
 exec 9<"$1" && flock -s 9 && prepare "$@" || exit 126
-exec -- "${coordctl_command[@]}"
+exec "${coordctl_env[@]}" "${coordctl_restore[@]}" "${coordctl_command[@]}"

@@ -13,6 +13,7 @@
 #
 # Times are hundredths of a second of /proc/uptime, which continues while the machine is suspended or coordctl is stopped.
 # The watchdog and the program hold a lock on the file PRIMARY_GUARD_LOCK while they live.
+# It inherits no variable of coordctl's caller: see SystemTool.java.
 set -u
 LC_ALL=C
 trap "" INT TERM HUP QUIT USR1 USR2 PIPE

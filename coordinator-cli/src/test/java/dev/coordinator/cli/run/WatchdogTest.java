@@ -111,7 +111,12 @@ class WatchdogTest {
     void aProgramNeverStartsAfterItsCoordctlDied() throws Exception {
         String start = "setsid bash -p -c \"$0\" coordctl-run \"$1\" word $$ '' 0 touch \"$2\" & echo $!; read line";
         Process coordctl = new ProcessBuilder(
-                        "bash", "-c", start, Watchdog.resource("program.sh"), lock.toString(), ready().toString())
+                        "bash",
+                        "-c",
+                        start,
+                        Watchdog.resource("environment.sh") + Watchdog.resource("program.sh"),
+                        lock.toString(),
+                        ready().toString())
                 .start();
         long shell = Long.parseLong(coordctl.inputReader().lines().findFirst().orElseThrow());
 
@@ -239,6 +244,16 @@ class WatchdogTest {
 
         awaitEnd(process);
         assertThat(process.exitStatus()).isEqualTo(127);
+        process.finish();
+    }
+
+    @Test
+    void aProgramMayHaveAnEqualsSignInItsPath() throws Exception {
+        Path program = Files.createSymbolicLink(directory.resolve("a=b"), Path.of("/bin/sh"));
+        WatchedProcess process = start(new ProcessSpec(List.of(program.toString(), "-c", "exit 7"), Map.of()), LONG);
+
+        awaitEnd(process);
+        assertThat(process.exitStatus()).isEqualTo(7);
         process.finish();
     }
 

@@ -9,12 +9,14 @@ import com.google.gson.JsonElement;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.ProgramRun;
+import dev.coordinator.testing.ShellSetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -300,6 +302,50 @@ class RunIT {
                 .contains("my.variable=4", "in\0put")
                 .isEqualTo(Files.readString(cluster.file("without"), ISO_8859_1));
         stop(other, 3);
+    }
+
+    @Test
+    void settingsForShellsReachAProgramByteForByte() throws Exception {
+        Process other = run("a"); // The check after each test needs a program.
+        cluster.awaitProgram(pool, 0);
+        Map<String, String> settings = ShellSetting.all(Files.createDirectories(cluster.file("settings")));
+        Files.delete(cluster.file("settings/other-tools/flock")); // The state directory takes it from the PATH.
+        ProcessBuilder caller = ClusterFixture.withCleanEnvironment(settings, "/bin/cat", "/proc/self/environ")
+                .redirectErrorStream(true);
+        caller.environment().put("COORDCTL_ENDPOINTS", cluster.nodes().endpointList());
+        List<String> without = variablesPrintedBy(caller);
+
+        caller.redirectErrorStream(false)
+                .redirectError(cluster.file("settings.log").toFile());
+        caller.command()
+                .addAll(
+                        0,
+                        List.of(
+                                ClusterFixture.BIN.resolve("coordctl").toString(),
+                                "run",
+                                "--pool",
+                                pool + "-2",
+                                "--id",
+                                "a",
+                                "--state-dir",
+                                cluster.state().toString(),
+                                "--"));
+
+        assertThat(variablesPrintedBy(caller))
+                .contains("IFS=" + settings.get("IFS"))
+                .isEqualTo(without);
+        stop(other, 3);
+    }
+
+    /** All but those that coordctl adds. */
+    private static List<String> variablesPrintedBy(ProcessBuilder builder) throws Exception {
+        Process process = builder.start();
+        String printed = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(process.waitFor()).isZero();
+        return Stream.of(printed.split("\0", -1))
+                .filter(variable -> !variable.matches("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|CHECKPOINT)=.*"))
+                .sorted()
+                .toList();
     }
 
     /** Most containers and cron jobs have no locale. */

@@ -2,6 +2,7 @@ package dev.coordinator.system.clients;
 
 import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.ShellSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,10 @@ enum ExampleClient {
             ProcessBuilder builder = new ProcessBuilder(whole)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+            if (Path.of(command.get(0)).endsWith(BASH.file)) { // None of these settings may matter.
+                builder.environment()
+                        .putAll(ShellSetting.all(Files.createTempDirectory(output.getParent(), "settings")));
+            }
             builder.environment().putAll(variables);
             builder.environment().put("TMPDIR", output.resolveSibling("").toString());
             return new Instance(output, builder.start());

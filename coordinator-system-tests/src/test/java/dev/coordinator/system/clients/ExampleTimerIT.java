@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.ShellSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +170,9 @@ final class ExampleTimerIT {
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
+        if (Path.of(command.get(0)).startsWith(EXAMPLES)) {
+            builder.environment().putAll(ShellSetting.all(folder)); // None of them may matter.
+        }
         builder.environment().put("COORDINATOR_URLS", "http://127.0.0.1:1/, " + node.url() + "/ ,");
         Process process = builder.start();
         if (!process.waitFor(60, TimeUnit.SECONDS)) {

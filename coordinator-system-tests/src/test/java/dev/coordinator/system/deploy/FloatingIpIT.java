@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.NetworkNamespace;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.ShellSetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,13 +139,11 @@ final class FloatingIpIT {
 
     @Test
     void programReceivesSignalsAlsoWithAnOlderEnv() throws Exception {
-        Path older = Files.createDirectories(folder.resolve("older"));
-        Path env = Files.writeString(older.resolve("env"), "#!/bin/sh\nexit 125\n");
-        assertThat(env.toFile().setExecutable(true)).isTrue();
+        Path script = scriptWith("env() { return 125; }");
 
-        String output = neighbour.run(
-                "PATH='%s':$PATH COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 '%s' %s/24 br0 sh -c '%s' || echo status $?"
-                        .formatted(older, SCRIPT, ADDRESS, "trap \"exit 7\" INT; kill -s INT $$"));
+        String output =
+                neighbour.run("COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 '%s' %s/24 br0 sh -c '%s' || echo status $?"
+                        .formatted(script, ADDRESS, "trap \"exit 7\" INT; kill -s INT $$"));
 
         assertThat(output).contains("status 7");
         assertThat(neighbour.hasAddress(ADDRESS)).isFalse();
@@ -153,17 +152,41 @@ final class FloatingIpIT {
     @Test
     void scriptThatWasSuspendedWhileItWaitedWaitsAgain() throws Exception {
         // The first pause of the script outlasts its wait. The second one shows the addresses, and ends it.
-        Path suspending = Files.writeString(folder.resolve("suspending.sh"), """
+        Path suspending = scriptWith("""
                 sleep() {
                     if ((++pauses == 1)); then command sleep 4.1; else ip address show dev br0; exit; fi
                 }
                 pauses=0
                 """);
 
-        assertThat(neighbour.run("BASH_ENV=%s COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 %s %s/24 br0"
-                        .formatted(suspending, SCRIPT, ADDRESS)))
+        assertThat(neighbour.run(
+                        "COORDINATOR_EPOCH=1 FLOATING_IP_LIFETIME=2 '%s' %s/24 br0".formatted(suspending, ADDRESS)))
                 .contains("inet 192.0.2.1/")
                 .doesNotContain(ADDRESS);
+    }
+
+    @Test
+    void settingsForShellsReachOnlyTheProgram() throws Exception {
+        List<String> variables = new ArrayList<>(List.of("COORDINATOR_EPOCH=1", "FLOATING_IP_LIFETIME=2"));
+        ShellSetting.all(folder).forEach((name, value) -> variables.add(name + "=" + value));
+        Path arguments = Files.writeString(folder.resolve("variables"), String.join("\0", variables));
+        Path received = folder.resolve("received");
+
+        neighbour.run("printf '\\0%%s' '%s' %s/24 br0 cp /proc/self/environ '%s' | cat '%s' - | xargs -0 env -i"
+                .formatted(SCRIPT, ADDRESS, received, arguments));
+
+        assertThat(Files.readString(received).split("\0")).containsExactlyInAnyOrderElementsOf(variables);
+        assertThat(neighbour.hasAddress(ADDRESS)).isFalse();
+    }
+
+    /** Returns a copy of the script in which these functions replace tools. */
+    private Path scriptWith(String functions) throws Exception {
+        String options = "set -euo pipefail\n";
+        assertThat(SCRIPT).content().containsOnlyOnce(options);
+        Path copy = Files.writeString(
+                folder.resolve("floating-ip"), Files.readString(SCRIPT).replace(options, options + functions + "\n"));
+        assertThat(copy.toFile().setExecutable(true)).isTrue();
+        return copy;
     }
 
     private NetworkNamespace addHost(String name, int number) throws Exception {
