@@ -10,7 +10,8 @@ import (
 
 const (
 	maxSuperseded    = 16
-	waitsForOldLease = "after a crash, the next run has to wait for the old lease"
+	maxRecordBytes   = 4096
+	waitsForOldLease = "after a crash, the next process has to wait for the old lease"
 )
 
 // ErrStateDirLocked means that a live run of the same instance uses Member.StateDir. Test for it with errors.Is.
@@ -27,16 +28,20 @@ type stateDir struct {
 }
 
 func (s *stateDir) read(warn func(string)) []string {
-	content, err := os.ReadFile(s.path)
+	file, err := os.Stat(s.path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
+	}
+	var content []byte
+	if err == nil && file.Mode().IsRegular() && file.Size() <= maxRecordBytes {
+		content, _ = os.ReadFile(s.path) // A record that can't be read counts as damaged.
 	}
 	_, rest, _ := strings.Cut(string(content), "\nruns ")
 	line, _, _ := strings.Cut(rest, "\n")
 	runs := strings.Fields(line)
 	if string(content) != s.format(runs) {
 		warn(s.path + " is damaged, or was written before the last boot or in another place, so it is ignored: " +
-			"if an earlier run has a lease, that has to run out")
+			"if an earlier process has a lease, that has to expire first")
 		return nil
 	}
 	if len(runs) > maxSuperseded { // The first one is the last that the cluster is known to have registered.

@@ -10,14 +10,30 @@ import (
 	"time"
 )
 
-// localFileSystems are those whose locks and inodes belong to this kernel alone, by their magic numbers.
-var localFileSystems = map[uint32]string{
-	0xef53: "ext4", 0x58465342: "xfs", 0x9123683e: "btrfs", 0x2fc12fc1: "zfs", 0xf2f52010: "f2fs",
-	0xca451a4e: "bcachefs", 0x01021994: "tmpfs", 0x858458f6: "ramfs", 0x794c7630: "overlay",
+// lockStateDir locks the files of the member, and records the new process. Its only error is ErrStateDirLocked. If the
+// directory can't be used, it warns and returns nil.
+func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, error) {
+	return kernelFiles{"/proc/sys/kernel/random/boot_id", "/proc/self/mountinfo"}.lockStateDir(m, incarnation, warn)
 }
 
-// lockStateDir locks the files of the member, and records the new run. It returns nil if a lock would prove nothing here.
-func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, error) {
+func (k kernelFiles) lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, error) {
+	state, err := k.lockFiles(m)
+	if errors.Is(err, ErrStateDirLocked) {
+		return nil, err
+	}
+	if err != nil {
+		warn(fmt.Sprintf("the state directory %s is not used (%v): %s", m.StateDir, err, waitsForOldLease))
+		return nil, nil
+	}
+	state.deadRuns = state.read(warn)
+	// After a failure, what the old record says is still true.
+	if err := state.record(append(append([]string{}, state.deadRuns...), text(incarnation))); err != nil {
+		warn(fmt.Sprintf("can't write %s (%v): %s", state.path, err, waitsForOldLease))
+	}
+	return state, nil
+}
+
+func (k kernelFiles) lockFiles(m Member) (*stateDir, error) {
 	// File names can't contain a slash, and the names of pools and instances no plus.
 	directory, err := filepath.Abs(filepath.Join(m.StateDir, strings.ReplaceAll(m.Pool, "/", "+")+".d"))
 	if err == nil {
@@ -26,15 +42,12 @@ func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, e
 	if err != nil {
 		return nil, err
 	}
-	var fileSystem syscall.Statfs_t
-	bootID, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	if len(bootID) == 0 || syscall.Statfs(directory, &fileSystem) != nil || localFileSystems[uint32(fileSystem.Type)] == "" {
-		warn("the state directory " + m.StateDir + " is not used, because its file system is not known to be local, " +
-			"or there is no boot id: " + waitsForOldLease)
-		return nil, nil
+	bootID, err := k.bootIfLocal(directory)
+	if err != nil {
+		return nil, err
 	}
 	name := filepath.Join(directory, strings.ReplaceAll(m.Instance, "/", "+")+"@go")
-	lock, err := os.OpenFile(name+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	lock, err := os.OpenFile(name+".lock", os.O_RDWR|os.O_CREATE, 0o600) // No child process inherits it.
 	if err != nil {
 		return nil, err
 	}
@@ -44,18 +57,13 @@ func lockStateDir(m Member, incarnation uint64, warn func(string)) (*stateDir, e
 	} else if err == nil {
 		err = syscall.Fstat(int(lock.Fd()), &file)
 	}
-	state := &stateDir{lock: lock, path: name + ".state", heading: fmt.Sprintf(
-		"coordinator go client, state 1\npool %s\ninstance %s\nlock %s %d:%d\n",
-		m.Pool, m.Instance, strings.TrimSpace(string(bootID)), file.Dev, file.Ino)}
-	if err == nil {
-		state.deadRuns = state.read(warn)
-		err = state.record(append(append([]string{}, state.deadRuns...), text(incarnation)))
-	}
 	if err != nil {
-		state.unlock()
+		_ = lock.Close()
 		return nil, err
 	}
-	return state, nil
+	return &stateDir{lock: lock, path: name + ".state", heading: fmt.Sprintf(
+		"coordinator go client, state 1\npool %s\ninstance %s\nlock %s %d:%d\n",
+		m.Pool, m.Instance, bootID, file.Dev, file.Ino)}, nil
 }
 
 // lockAfterExit waits up to two seconds for the lock, because a killed process keeps it until its memory is freed.

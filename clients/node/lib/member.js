@@ -151,12 +151,7 @@ class Member {
     this.#started = true;
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
     else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
-    if (this.#state) {
-      this.#machine.supersedes = await this.#state.open().catch(async (error) => {
-        await this.#state?.close();
-        throw error;
-      });
-    }
+    if (this.#state) this.#machine.supersedes = await this.#state.open();
     const checkIns = this.#checkIn();
     let loopEnded = () => {};
     const loop = new Promise((resolve) => (loopEnded = () => resolve(0)));

@@ -91,10 +91,22 @@ class ProcessesTest(unittest.TestCase):
         process.wait()
         self.assert_restart_supersedes()
 
-    def test_fork_keeps_its_dead_parent_from_being_superseded(self) -> None:
+    def test_restart_beside_a_fork_joins_and_supersedes_nothing(self) -> None:
         process = self.start_primary("fork")
+        self.assert_refused()
         process.kill()
         process.wait()
+        restarted = self.start_primary()
         self.assert_refused()
+        restarted.kill()
+        restarted.wait()
+        self.start_primary()
+        _, second, third = self.agent.first_check_ins()
+        self.assertNotIn("supersedes", second)
+        self.assertEqual(third["supersedes"], [second["incarnation"]])
+
+    def test_dead_process_is_superseded_when_its_fork_has_ended(self) -> None:
+        process = self.start_primary("fork")
+        process.kill()
         process.communicate()  # ends the fork
         self.assert_restart_supersedes()

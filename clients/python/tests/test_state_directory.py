@@ -1,4 +1,6 @@
-"""Which earlier runs a state directory proves to be dead."""
+"""State directories, beyond the cases that all clients pass."""
+import fcntl
+import os
 import shutil
 import tempfile
 import unittest
@@ -16,8 +18,8 @@ class StateDirectoryTest(unittest.TestCase):
         self.root = tempfile.mkdtemp()
         self.addCleanup(shutil.rmtree, self.root)
 
-    def superseded_by(self, run: int, folder: str = "") -> List[int]:
-        state = StateDirectory(self.root + folder, "p", "a", run, mock.Mock())
+    def superseded_by(self, run: int) -> List[int]:
+        state = StateDirectory(self.root, "p", "a", run, mock.Mock())
         state.close()
         return state.earlier_runs
 
@@ -31,17 +33,15 @@ class StateDirectoryTest(unittest.TestCase):
         self.assertEqual(second["supersedes"], [first["incarnation"]])
 
     @mock.patch("coordinator._state_directory.PATIENCE", 0)
-    def test_living_run_is_never_superseded(self) -> None:
-        self.addCleanup(StateDirectory(self.root + "/x", "p", "a", 1, mock.Mock()).close)
-        self.assertRaisesRegex(RuntimeError, "another process", self.superseded_by, 2, "/x")
-        shutil.copytree(self.root + "/x", self.root + "/copy")
-        self.assertEqual(self.superseded_by(3, "/copy"), [])
-        Path(self.root, "x/p.d/a.python-lock").unlink()
-        self.assertEqual(self.superseded_by(4, "/x"), [])
-
-    def test_damaged_record_and_unknown_file_system_prove_nothing(self) -> None:
+    def test_living_process_of_release_1_1_is_not_superseded(self) -> None:
+        """It holds only the work lock."""
         self.superseded_by(1)
-        Path(self.root, "p.d/a.python-runs").write_text("1 {}")
-        self.assertEqual(self.superseded_by(2), [])
-        with mock.patch("coordinator._state_directory.LOCAL", ()):
-            self.assertEqual(self.superseded_by(3), [])
+        with open(Path(self.root, "p.d/a.python-lock")) as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.assertEqual(self.superseded_by(2), [])
+
+    def test_pipe_in_place_of_the_record_blocks_nothing(self) -> None:
+        Path(self.root, "p.d").mkdir()
+        os.mkfifo(Path(self.root, "p.d/a.python-runs"))
+        self.assertEqual(self.superseded_by(1), [])
+        self.assertEqual(self.superseded_by(2), [1])
