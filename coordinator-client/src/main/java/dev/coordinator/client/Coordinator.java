@@ -126,7 +126,6 @@ public final class Coordinator implements AutoCloseable {
      * @throws IllegalArgumentException if this client has already joined as that instance
      * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
      *     instance id has locked the member's state directory
-     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member) {
         return join(member, NO_LISTENER);
@@ -153,7 +152,6 @@ public final class Coordinator implements AutoCloseable {
      * @throws IllegalArgumentException if this client has already joined as that instance
      * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
      *     instance id has locked the member's state directory
-     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, PrimaryListener listener) {
         return join(member, Incarnation.random(), listener);
@@ -166,7 +164,6 @@ public final class Coordinator implements AutoCloseable {
      * @throws IllegalArgumentException if this client has already joined as that instance
      * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
      *     instance id has locked the member's state directory
-     * @throws java.io.UncheckedIOException if the member's state directory can't be written
      */
     public Membership join(Member member, Incarnation run, PrimaryListener listener) {
         InstanceRun instanceRun = new InstanceRun(member.pool(), member.instanceId(), run.number());

@@ -1,6 +1,8 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.OpenDirectory;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.StandardProtocolFamily;
@@ -8,7 +10,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -33,15 +34,13 @@ final class HolderSocket {
     }
 
     /** Begins to listen; empty if a live process does so already. The caller's lock keeps other callers out. */
-    @SuppressWarnings("try") // The directory is only kept open, for its descriptor.
-    static synchronized Optional<HolderSocket> tryListen(Path file) throws IOException {
+    static Optional<HolderSocket> tryListen(Path file) throws IOException {
         if (file.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_BYTES) {
             return tryListen(file, file);
         }
-        Path directory = Objects.requireNonNull(file.getParent()).toRealPath();
-        try (DirectoryStream<Path> opened = Files.newDirectoryStream(directory)) {
-            return tryListen(file, descriptorOf(directory).resolve(file.getFileName()));
-        }
+        return OpenDirectory.withDescriptor(
+                Objects.requireNonNull(file.getParent()),
+                directory -> tryListen(file, directory.resolve(file.getFileName())));
     }
 
     private static Optional<HolderSocket> tryListen(Path file, Path address) throws IOException {
@@ -68,27 +67,9 @@ final class HolderSocket {
             return false;
         } catch (ConnectException refused) {
             return true;
-        } catch (SocketException noProof) {
-            return false;
-        }
-    }
-
-    /** Returns a short path to a directory that this process has opened. */
-    private static Path descriptorOf(Path directory) throws IOException {
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
-            for (Path descriptor : descriptors) {
-                if (leadsTo(descriptor, directory)) {
-                    return descriptor;
-                }
-            }
-        }
-        throw new IOException("/proc/self/fd doesn't list " + directory);
-    }
-
-    private static boolean leadsTo(Path descriptor, Path directory) {
-        try {
-            return Files.readSymbolicLink(descriptor).equals(directory);
-        } catch (IOException closedMeanwhile) {
+        } catch (BindException denied) { // EACCES: the socket of another user, who may be dead or alive
+            throw denied;
+        } catch (SocketException queueIsFull) {
             return false;
         }
     }

@@ -165,8 +165,9 @@ public record Member(
      * the process, or when the membership is closed and its work has stopped. Until then, another process with the same
      * instance id and directory can't join.
      *
-     * <p>This needs Linux and a local file system. Without them, after a reboot, and with a copied directory, the
-     * client can't be sure that its predecessor is dead. It then logs a warning, and waits for the old lease to expire.
+     * <p>This needs Linux and a local file system. Without them, after a reboot, and with a directory that is copied,
+     * damaged or not writable, the client can't be sure that its predecessor is dead. It then logs a warning, joins, and
+     * waits for the old lease to expire.
      */
     public Member stateDirectory(Path directory) {
         return new Member(

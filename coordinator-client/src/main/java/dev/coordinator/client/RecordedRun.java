@@ -3,8 +3,6 @@ package dev.coordinator.client;
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.client.internal.StateStore;
 import dev.coordinator.client.internal.StateStore.LockedRuns;
-import java.io.UncheckedIOException;
-import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,8 +13,6 @@ import java.util.stream.Stream;
  * has one. Only {@link #begin} waits for the disk, so the event loop may call the other methods.
  */
 final class RecordedRun {
-
-    private static final BackgroundLog LOG = new BackgroundLog(RecordedRun.class);
 
     private final Incarnation incarnation;
     private final LockedRuns runs;
@@ -61,13 +57,7 @@ final class RecordedRun {
         if (incarnation.supersedes().isEmpty()) {
             return;
         }
-        diskThread.execute(() -> {
-            try {
-                runs.record(List.of(incarnation.number()));
-            } catch (UncheckedIOException e) { // The record still contains this run.
-                LOG.log(Level.WARNING, "{0}", String.valueOf(e.getMessage()));
-            }
-        });
+        diskThread.execute(() -> runs.record(List.of(incarnation.number())));
     }
 
     /** Lets the next run supersede this one. Call it only when the application has stopped its work for good. */

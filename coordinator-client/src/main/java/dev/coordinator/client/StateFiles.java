@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.coordinator.client.internal.KernelFiles;
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.client.internal.StateStore;
 import dev.coordinator.time.Time;
@@ -9,7 +10,6 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -19,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,19 +32,17 @@ import java.util.zip.CRC32;
  * <p>The record names the lock under which it was written, and counts only for the holder of that same lock; see {@link
  * StateProof}. The names of the files contain {@code @java}, because clients in other languages use a kind of lock that
  * doesn't exclude Java's.
+ *
+ * <p>The only error is a lock that a living process holds. If anything else goes wrong, there is a warning.
  */
 final class StateFiles implements StateStore.LockedRuns {
-
-    /** File systems whose locks and inodes belong to this kernel alone. */
-    private static final Set<String> LOCAL_FILE_SYSTEMS =
-            Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "tmpfs", "ramfs", "overlay");
 
     private static final Pattern RECORD =
             Pattern.compile("(?<body>(?<heading>(?:.*\n){4})runs(?<runs>(?: [0-9]{1,20}){0,17})\n)sum (?<sum>.*)\n");
     private static final int MAX_RECORD_BYTES = 4096;
     private static final int LOCK_RETRIES = 40;
     private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(50);
-    private static final String WAITS = "after a crash, the next run has to wait for the old lease";
+    private static final String WAITS = "after a crash, the next process has to wait for the old lease";
 
     private final InstanceLock lock;
     private final Path recordFile;
@@ -66,36 +63,29 @@ final class StateFiles implements StateStore.LockedRuns {
 
     /** Returns the store of real directories. */
     static StateStore store(Consumer<String> warnings, Time time) {
-        return store(LOCAL_FILE_SYSTEMS, StateProof.bootId(), warnings, time);
+        return store(KernelFiles.SYSTEM, warnings, time);
     }
 
-    static StateStore store(
-            Set<String> localFileSystems, Optional<String> bootId, Consumer<String> warnings, Time time) {
+    static StateStore store(KernelFiles kernel, Consumer<String> warnings, Time time) {
         return (root, pool, instanceId) -> {
             Consumer<String> named = warning -> warnings.accept(pool + "/" + instanceId + " " + warning);
-            if (bootId.isEmpty()) {
-                named.accept("the state directory is not used, because this system has no boot id of Linux: " + WAITS);
-                return NONE;
-            }
+            String why;
             try {
                 Path directory = Files.createDirectories(
                         root.toAbsolutePath().resolve(fileName(pool) + ".d"),
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                String fileSystem = fileSystemOf(directory);
-                if (!localFileSystems.contains(fileSystem)) {
-                    named.accept("the state directory " + root + " is not used, because its file system (" + fileSystem
-                            + ") is not known to be local: " + WAITS);
-                    return NONE;
+                Optional<String> noProof = kernel.whyNoProofIn(directory);
+                if (noProof.isEmpty()) {
+                    return lock(directory, pool, instanceId, kernel.bootId().orElseThrow(), named, time);
                 }
-                return lock(directory, pool, instanceId, bootId.get(), named, time);
-            } catch (SocketException | UnsupportedOperationException e) {
-                named.accept("the state directory " + root
-                        + " is not used, because this process can't create a socket there (" + e.getMessage() + "): "
-                        + WAITS);
-                return NONE;
-            } catch (IOException e) {
-                throw new UncheckedIOException("can't use the state directory " + root + ": " + e, e);
+                why = noProof.get();
+            } catch (SocketException e) {
+                why = "this process can't use a socket there (" + e.getMessage() + ")";
+            } catch (IOException | UnsupportedOperationException e) {
+                why = "of " + e;
             }
+            named.accept("the state directory " + root + " is not used, because " + why + ": " + WAITS);
+            return NONE;
         };
     }
 
@@ -130,14 +120,6 @@ final class StateFiles implements StateStore.LockedRuns {
         }
     }
 
-    private static String fileSystemOf(Path directory) {
-        try {
-            return Files.getFileStore(directory).type();
-        } catch (IOException e) {
-            return "unknown";
-        }
-    }
-
     /** File names can't contain a slash, and the names of pools and instances no plus. */
     private static String fileName(String name) {
         return name.replace('/', '+');
@@ -151,6 +133,9 @@ final class StateFiles implements StateStore.LockedRuns {
     private List<Long> read() {
         if (Files.notExists(recordFile)) {
             return List.of();
+        }
+        if (!Files.isRegularFile(recordFile)) {
+            return ignore("is not a file");
         }
         try (InputStream content = new FileInputStream(recordFile.toFile())) {
             Matcher record = RECORD.matcher(new String(content.readNBytes(MAX_RECORD_BYTES), ISO_8859_1));
@@ -170,8 +155,8 @@ final class StateFiles implements StateStore.LockedRuns {
     }
 
     private List<Long> ignore(String why) {
-        warnings.accept(
-                recordFile + " " + why + ", so it is ignored: if an earlier run has a lease, that has to run out");
+        warnings.accept(recordFile + " " + why
+                + ", so it is ignored: if an earlier process has a lease, that has to expire first");
         return List.of();
     }
 
@@ -189,8 +174,9 @@ final class StateFiles implements StateStore.LockedRuns {
                 content.getFD().sync();
             }
             Files.move(next, recordFile, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new UncheckedIOException("can't write " + recordFile + ": " + e, e);
+        } catch (IOException e) { // What the old record says is still true.
+            warnings.accept("can't write " + recordFile + " (" + e
+                    + "): after a crash, the next process may have to wait for the old lease");
         }
     }
 

@@ -3,25 +3,22 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.coordinator.client.internal.StateProof;
+import dev.coordinator.client.internal.KernelFiles;
 import dev.coordinator.client.internal.StateStore;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.StateDirectoryCases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run supersedes earlier ones only if the state directory proves that they are dead. */
+/** Locks of the state directory, beyond the cases that all clients pass. */
 final class StateFilesTest {
-
-    private static final String RECORD = "billing.d/a@java.state";
 
     @TempDir
     Path root;
@@ -30,42 +27,19 @@ final class StateFilesTest {
     private final List<String> warnings = new ArrayList<>();
 
     @Test
-    void runSupersedesTheRunsSinceTheLastRegisteredOne() throws IOException {
-        Incarnation first = endedRun(store("boot"), root);
-        RecordedRun second = begin(store("boot"), root);
-        second.registered();
-        second.end().join();
-
-        assertThat(second.incarnation().supersedes()).containsExactly(first.number());
-        assertThat(endedRun(store("boot"), root).supersedes())
-                .containsExactly(second.incarnation().number());
-        assertThat(warnings).isEmpty();
-    }
-
-    @Test
-    void liveRunIsNeverSuperseded() throws IOException {
-        StateStore store = store("boot");
+    void lockWithoutItsGuardStillKeepsASecondMembershipOut() throws IOException {
+        StateStore store = store();
         RecordedRun live = begin(store, root);
-        assertThatIllegalStateException().isThrownBy(() -> begin(store, root)).withMessageContaining("another run");
-
-        Path copy = root.resolve("copy");
-        Files.createDirectories(copy.resolve("billing.d"));
-        for (String file : List.of(RECORD, "billing.d/a@java.lock")) {
-            Files.copy(root.resolve(file), copy.resolve(file));
-        }
-        assertThat(endedRun(store, copy).supersedes()).isEmpty();
 
         Files.delete(root.resolve("billing.d/a@java.guard"));
-        assertThatIllegalStateException().isThrownBy(() -> begin(store, root));
-        Files.delete(root.resolve("billing.d/a@java.lock"));
-        assertThat(endedRun(store, root).supersedes()).isEmpty();
-        assertThat(warnings).hasSize(2);
+
+        assertThatIllegalStateException().isThrownBy(() -> begin(store, root)).withMessageContaining("another run");
         live.end().join();
     }
 
     @Test
     void runWaitsForAProcessThatIsStillExiting() throws Exception {
-        StateStore store = store("boot");
+        StateStore store = store();
         Incarnation killed = endedRun(store, root);
         Path lock = root.resolve("billing.d/a@java.lock");
         HolderSocket exiting = HolderSocket.tryListen(
@@ -79,21 +53,13 @@ final class StateFilesTest {
         time.advance(Duration.ofMillis(50));
 
         assertThat(next.get().supersedes()).containsExactly(killed.number());
+        assertThat(warnings).isEmpty();
     }
 
-    @Test
-    void recordWithoutProofIsIgnoredWithAWarning() throws IOException {
-        endedRun(store("boot"), root);
-        assertThat(endedRun(store("next-boot"), root).supersedes()).isEmpty();
-        Files.writeString(root.resolve(RECORD), "torn");
-        assertThat(endedRun(store("next-boot"), root).supersedes()).isEmpty();
-        StateStore networked = StateFiles.store(Set.of(), StateProof.bootId(), warnings::add, time);
-        assertThat(endedRun(networked, root).supersedes()).isEmpty();
-        assertThat(warnings).hasSize(3);
-    }
-
-    private StateStore store(String bootId) throws IOException {
-        return StateFiles.store(Set.of(Files.getFileStore(root).type()), Optional.of(bootId), warnings::add, time);
+    private StateStore store() throws IOException {
+        KernelFiles kernel = new KernelFiles(root.resolve("boot"), root.resolve("mounts"));
+        StateDirectoryCases.writeKernelFiles(kernel.bootIdFile(), kernel.mountTable());
+        return StateFiles.store(kernel, warnings::add, time);
     }
 
     private static RecordedRun begin(StateStore store, Path directory) {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Facts by which a state directory proves that earlier runs are dead, for the client and for {@code coordctl run}.
@@ -18,17 +17,6 @@ import java.util.Optional;
 public final class StateProof {
 
     private StateProof() {}
-
-    /** Returns the random id that Linux draws at each boot; empty if this system shows none. */
-    public static Optional<String> bootId() {
-        try {
-            return Optional.of(Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
-                            .strip())
-                    .filter(id -> !id.isEmpty());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
 
     /** Returns the device and the inode of a file, such as {@code 2049:131077}. Doesn't open the file. */
     public static String fileId(Path file) throws IOException {

@@ -10,10 +10,9 @@ public interface StateStore {
     StateStore NONE = (directory, pool, instanceId) -> LockedRuns.NONE;
 
     /**
-     * Locks the record of an instance.
+     * Locks the record of an instance. If the directory can't be used, it warns and returns {@link LockedRuns#NONE}.
      *
      * @throws IllegalStateException if a run of that instance is alive and has locked it
-     * @throws java.io.UncheckedIOException if the directory can't be used
      */
     LockedRuns lock(Path directory, String pool, String instanceId);
 
@@ -37,11 +36,7 @@ public interface StateStore {
         /** Returns the runs that were recorded before the lock was taken, oldest first, if their work has certainly ended. */
         List<Long> deadRuns();
 
-        /**
-         * Replaces the recorded runs. Does nothing after {@link #unlock}.
-         *
-         * @throws java.io.UncheckedIOException if they can't be written
-         */
+        /** Replaces the recorded runs, or warns if that fails. Does nothing after {@link #unlock}. */
         void record(List<Long> runs);
 
         /** Declares that the work of the recorded runs has ended, so the next holder may supersede them. Safe to repeat. */
