@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Process that supervises several jobs over one connection. It is also an instance of a pool without a job, in which the
@@ -45,8 +46,8 @@ public final class JobHost implements AutoCloseable {
      */
     public static JobHost open(CommandContext context, Path root, Member member, Consumer<String> reporter) {
         HostInfo.requireTools();
-        StateDirectory directory =
-                StateDirectory.open(root, member.pool(), member.instanceId(), HostInfo.name(), reporter);
+        Path usable = StateRoots.of(context).usable(root, member.pool(), member.instanceId(), reporter);
+        StateDirectory directory = StateDirectory.open(usable, member.pool(), member.instanceId(), reporter);
         try {
             return new JobHost(context, root, directory, member);
         } catch (RuntimeException e) {
@@ -77,15 +78,20 @@ public final class JobHost implements AutoCloseable {
 
     /** Pools that this instance has joined in earlier runs on this host, and has not left for good. */
     public List<String> earlierPools() {
-        return StateDirectory.poolsOf(root, membership.member().instanceId());
+        return Stream.of(root, directory.root())
+                .flatMap(
+                        each -> StateDirectory.poolsOf(each, membership.member().instanceId()).stream())
+                .distinct()
+                .toList();
     }
 
     CommandContext context() {
         return context;
     }
 
-    Path root() {
-        return root;
+    /** Returns the root of the state directory for a job. */
+    Path rootFor(Member job, Consumer<String> reporter) {
+        return StateRoots.of(context).usable(root, job.pool(), job.instanceId(), reporter);
     }
 
     Coordinator coordinator() {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +30,7 @@ import java.util.stream.Stream;
 record ProcessGroupRecord(long group, long started, String bootId, String namespace, boolean endsWithCoordctl) {
 
     private static final Path PROC = Path.of("/proc");
-    private static final int MIN_FIELDS = 5;
+    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18}) (\\S+) (\\S+) (true|false)");
 
     /**
      * Length of the text; with its line end the file always has this size. It is overwritten in place, so that this
@@ -79,18 +82,26 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         return new ProcessGroupRecord(process, entry.started, currentBoot(), currentNamespace(), endsNamespace());
     }
 
-    /** Reads the record; empty if there is none. */
+    /**
+     * Reads the record; empty if there is none.
+     *
+     * @throws IOException also if it is damaged
+     */
     static Optional<ProcessGroupRecord> read(Path file) throws IOException {
-        String[] words =
-                Files.readString(file, StandardCharsets.ISO_8859_1).strip().split(" ", -1);
-        return words.length < MIN_FIELDS
-                ? Optional.empty()
-                : Optional.of(new ProcessGroupRecord(
-                        Long.parseLong(words[0]),
-                        Long.parseLong(words[1]),
-                        words[2],
-                        words[3],
-                        Boolean.parseBoolean(words[4])));
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Matcher words = FORMAT.matcher(text);
+        if (!words.lookingAt()) {
+            throw new IOException(file + " is damaged");
+        }
+        return Optional.of(new ProcessGroupRecord(
+                Long.parseLong(words.group(1)),
+                Long.parseLong(words.group(2)),
+                words.group(3),
+                words.group(4),
+                Boolean.parseBoolean(words.group(5))));
     }
 
     /** Overwrites the record in place, because the file is locked. */
@@ -110,6 +121,14 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     static void reserve(Path file) throws IOException {
         if (Files.size(file) == 0) {
             replace(file, "");
+        }
+    }
+
+    /** Removes the record, whatever it says. */
+    static void erase(Path file) throws IOException {
+        replace(file, "");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(LENGTH + 1);
         }
     }
 
@@ -193,6 +212,11 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** Whether the program was started in another container of this machine, whose processes this one can't see. */
+    boolean isOfOtherContainer() {
+        return isOfThisBoot() && !isOfThisNamespace();
     }
 
     private boolean isOfThisBoot() {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.run;
 
+import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,7 +127,26 @@ public final class RunCommand extends CliCommand {
         Member member = memberOptions.member(pool, instance);
         HostInfo.requireTools();
         HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
-        Path root = stateOptions.root(context);
+        Optional<JobDefinition> job = job();
+        Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
+                .orElse(member);
+        Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
+        Path wanted = stateOptions.root(context);
+        Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
+        Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
+        if (!root.equals(wanted)) {
+            setup = setup(root, job, budget);
+        }
+        try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
+            return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
+                    .execute(setup.config().withProgramLock(directory.programLock()));
+        }
+    }
+
+    /** What depends on the root of the state directory, because processes get its paths in their environment. */
+    private record Setup(Optional<TokenFileConfig> token, Optional<HealthChecker> health, RunConfig config) {}
+
+    private Setup setup(Path root, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
         Optional<TokenFileConfig> token = resource.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
@@ -137,14 +158,7 @@ public final class RunCommand extends CliCommand {
         ofPrimary.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(checkpoints).toString());
-        Optional<JobDefinition> job = job();
-        RunConfig runConfig = runConfig(ofPrimary, job);
-        Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
-                .orElse(member);
-        try (StateDirectory directory = StateDirectory.open(root, pool, instance, HostInfo.name(), this::report)) {
-            return new RunExecution(context, announced, directory, healthChecker, token, this::report)
-                    .execute(runConfig.withProgramLock(directory.programLock()));
-        }
+        return new Setup(token, healthChecker, runConfig(ofPrimary, job, budget));
     }
 
     private Optional<JobDefinition> job() {
@@ -159,7 +173,8 @@ public final class RunCommand extends CliCommand {
         return job;
     }
 
-    private RunConfig runConfig(Map<String, String> environment, Optional<JobDefinition> job) {
+    private RunConfig runConfig(
+            Map<String, String> environment, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
         ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input());
         return new RunConfig(
                 program,
@@ -169,7 +184,7 @@ public final class RunCommand extends CliCommand {
                 options.restarts(RandomGenerator.getDefault()),
                 job.map(definition ->
                         new ScheduledProgram(definition, program, this::report, scheduleTime.orElseGet(context::time))),
-                budget(),
+                budget.get(),
                 Path.of(""),
                 context.layout().columns().isPresent());
     }

@@ -2,10 +2,12 @@ package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.internal.KernelFiles;
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -13,37 +15,40 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * State directory of one instance on this host: three files named after the instance, in a directory for the pool.
  *
  * <p>{@code .lock} is locked by the one {@code coordctl run} of the instance. {@code .program} is locked, shared, by
  * every watchdog and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may
- * close the file. {@code .state} contains the {@link RunHistory} and is replaced as a whole.
+ * close the file. {@code .state} contains the {@link IncarnationRecord} and is replaced as a whole.
  *
- * <p>An earlier run is reported as dead only by a run that has the first lock, has found the second one free, and finds
- * no process of the recorded program.
+ * <p>An earlier process is reported as dead only by one that has the first lock, has found the second one free, and
+ * finds no process of the recorded program. Both must be the very files that the record names; see {@link StateProof}.
+ *
+ * <p>A start is rejected only while another {@code coordctl} or its program lives. In any other doubt the earlier
+ * incarnations are forgotten, so their lease has to expire.
  */
 final class StateDirectory implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration LOCK_CHECK_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_RECORD_BYTES = 4096;
 
+    private final String pool;
+    private final String instance;
     private final Path state;
     private final Path programLock;
     private final Consumer<String> reporter;
@@ -51,39 +56,55 @@ final class StateDirectory implements AutoCloseable {
     /** Users to whom the root may belong: its owner at the start, and the user of this process. */
     private final List<Object> trustedOwners;
 
+    /** Empty if a lock in this directory proves nothing. */
+    private final Optional<String> bootId;
+
     private FileChannel lockChannel;
-    private RunHistory history;
-    private boolean earlierRunsEnded = true;
+    private String lockId;
+    private String programLockId = "";
+    private List<Long> incarnations = List.of();
 
     private StateDirectory(
-            Path state, Path programLock, FileChannel lockChannel, RunHistory history, Consumer<String> reporter)
+            String pool,
+            String instance,
+            Path state,
+            FileChannel lockChannel,
+            KernelFiles kernel,
+            Consumer<String> reporter)
             throws IOException {
+        this.pool = pool;
+        this.instance = instance;
         this.state = state;
-        this.programLock = programLock;
+        this.programLock = sibling(".program");
         this.lockChannel = lockChannel;
-        this.history = history;
         this.reporter = reporter;
         this.trustedOwners = List.of(owner(root()), owner(sibling(".lock")));
+        Optional<String> noProof = kernel.whyNoProofIn(directory());
+        noProof.ifPresent(why -> reporter.accept("The state directory " + root() + " allows no quick restart, because "
+                + why + ". After a crash, the old lease has to expire first."));
+        this.bootId = noProof.isEmpty() ? kernel.bootId() : Optional.empty();
+        this.lockId = currentLockId();
     }
 
     /**
      * Locks and reads the directory, and creates it if necessary.
      *
-     * @throws RunRejectedException when another run has locked it, it belongs to something else, or it isn't writable
+     * @throws RunRejectedException when another process has locked it, or it isn't {@linkplain #requireUsable usable}
      */
-    static StateDirectory open(Path root, String pool, String instance, String host, Consumer<String> reporter) {
+    static StateDirectory open(Path root, String pool, String instance, Consumer<String> reporter) {
+        return open(root, pool, instance, KernelFiles.SYSTEM, reporter);
+    }
+
+    static StateDirectory open(Path root, String pool, String instance, KernelFiles kernel, Consumer<String> reporter) {
         Path directory = root.resolve(fileName(pool) + ".d");
         Path state = directory.resolve(fileName(instance) + ".state");
         try {
             createPrivately(directory);
             FileChannel channel = lock(directory.resolve(fileName(instance) + ".lock"), pool, instance);
             try {
-                Path program = programLock(root, pool, instance);
-                createProgramLock(program);
-                RunHistory empty = new RunHistory(
-                        pool, instance, host, List.of(), lockId(directory.resolve(fileName(instance) + ".lock")));
-                RunHistory history = read(state, empty, reporter);
-                return new StateDirectory(state, program, channel, history, reporter);
+                StateDirectory opened = new StateDirectory(pool, instance, state, channel, kernel, reporter);
+                opened.load();
+                return opened;
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
@@ -94,31 +115,115 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns a root for a user without a home directory. No other user may write there: a forged record of earlier
-     * runs could end the lease of a program that still works.
-     *
-     * @throws RunRejectedException when it can't be created, or is not private
+     * Checks that the two lock files can be written and locked. If they exist, that is so on a full disk too. It doesn't
+     * open {@code .lock}, because closing that would release a lock of this process.
      */
-    static Path privateRootIn(Path shared) {
-        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
-        String remedy = ". Set --state-dir or HOME.";
-        try {
-            Path probe = Files.createTempFile(shared, "coordctl", null);
-            Object user = Files.getAttribute(probe, "unix:uid");
-            Files.delete(probe);
-            Path root = shared.resolve("coordctl-" + user);
-            Files.createDirectories(root, PosixFilePermissions.asFileAttribute(ownerOnly));
-            if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
-                    || !ownerOnly.equals(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))) {
-                throw new RunRejectedException(
-                        ExitStatus.FAILED, "The state directory " + root + " is not private to this user" + remedy);
+    static void requireUsable(Path root, String pool, String instance) throws IOException {
+        Path program = programLock(root, pool, instance);
+        Path lock = program.resolveSibling(fileName(instance) + ".lock");
+        Path directory = root.resolve(fileName(pool) + ".d");
+        createPrivately(directory);
+        for (Path file : List.of(lock, program)) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                    && !(Files.isRegularFile(file) && Files.isReadable(file) && Files.isWritable(file))) {
+                throw new IOException(file + " is not a writable file");
             }
-            return root;
-        } catch (IOException e) {
-            throw new RunRejectedException(
-                    ExitStatus.FAILED,
-                    "The home directory is unknown, and " + shared + " can't hold the state: " + e + remedy);
         }
+        if (Files.exists(lock) && program.toFile().length() > 0) {
+            requireLockable(program);
+            return;
+        }
+        Path probe = Files.createTempFile(directory, null, ".probe");
+        try {
+            ProcessGroupRecord.reserve(probe);
+            requireLockable(probe);
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    private static void requireLockable(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            FileLock unused = channel.tryLock(0, Long.MAX_VALUE, true); // It throws if the file system has no locks.
+        }
+    }
+
+    /** Takes over the recorded incarnations, if the record was written under the same locks. */
+    private void load() throws IOException {
+        boolean programIsKnown = hasIntactProgramRecord();
+        if (!programIsKnown) {
+            ProcessGroupRecord.erase(programLock);
+        }
+        programLockId = StateProof.fileId(programLock);
+        Optional<IncarnationRecord> found = readRecord();
+        if (found.isEmpty() || bootId.isEmpty()) {
+            return;
+        }
+        IncarnationRecord record = found.get();
+        if (!record.lock().equals(lockId)) {
+            forgetEarlierIncarnations(state + " is ignored: it was written before the last boot, on another host, "
+                    + "under another lock file, or by a release before 1.1.0");
+        } else if (!programIsKnown
+                || !(record.programLock().isEmpty() || record.programLock().equals(programLockId))) {
+            forgetEarlierIncarnations(programLock + " was replaced or damaged, so an earlier program may still run");
+        } else {
+            incarnations = record.provenByLock();
+        }
+    }
+
+    private boolean hasIntactProgramRecord() {
+        try {
+            long size = Files.size(programLock);
+            if (size == 0 || size > MAX_RECORD_BYTES) {
+                return false;
+            }
+            Optional<ProcessGroupRecord> unused = ProcessGroupRecord.read(programLock);
+            return true;
+        } catch (IOException missingOrDamaged) {
+            return false;
+        }
+    }
+
+    /** Returns the record of this instance; empty if there is none. */
+    private Optional<IncarnationRecord> readRecord() {
+        if (Files.notExists(state, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.empty();
+        }
+        Optional<IncarnationRecord> record = parseRecord()
+                .filter(parsed ->
+                        parsed.pool().equals(pool) && parsed.instance().equals(instance));
+        if (record.isEmpty()) {
+            forgetEarlierIncarnations(state + " is damaged or doesn't belong to this instance" + moveRecordAside());
+        }
+        return record;
+    }
+
+    private Optional<IncarnationRecord> parseRecord() {
+        if (!Files.isRegularFile(state)) {
+            return Optional.empty();
+        }
+        try (InputStream content = Files.newInputStream(state)) {
+            return IncarnationRecord.parse(new String(content.readNBytes(MAX_RECORD_BYTES), StandardCharsets.UTF_8));
+        } catch (IOException | NumberFormatException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Keeps the file, because it may be another program's. Returns the end of a sentence about that. */
+    private String moveRecordAside() {
+        Path aside = sibling(".ignored-" + UUID.randomUUID());
+        try {
+            Files.move(state, aside);
+            return ", and was moved to " + aside;
+        } catch (IOException e) {
+            return ", and can't be moved (" + e + ")";
+        }
+    }
+
+    /** Saves that at once, because the next process may not see the reason any more. */
+    private void forgetEarlierIncarnations(String why) {
+        reporter.accept(why + ". If an earlier process has the lease, that has to expire first.");
+        save(List.of());
     }
 
     Path programLock() {
@@ -131,7 +236,7 @@ final class StateDirectory implements AutoCloseable {
 
     /** Whether no earlier run on this host is known. */
     boolean isNew() {
-        return history.runs().isEmpty();
+        return incarnations.isEmpty();
     }
 
     /**
@@ -141,19 +246,24 @@ final class StateDirectory implements AutoCloseable {
     void restoreFiles() throws IOException {
         restoreDirectory();
         Path lock = sibling(".lock");
-        try {
-            if (!Files.exists(lock) || !lockId(lock).equals(history.lock())) {
-                FileChannel removed = lockChannel;
-                lockChannel = lock(lock, history.pool(), history.instance());
-                removed.close();
-                history = new RunHistory(
-                        history.pool(), history.instance(), history.host(), history.runs(), lockId(lock));
-                saveRuns(history.runs());
+        List<String> recorded = List.of(lockId, programLockId);
+        if (!Files.exists(lock) || !currentLockId().equals(lockId)) {
+            FileChannel removed = lockChannel;
+            try {
+                lockChannel = lock(lock, pool, instance);
+            } catch (RunRejectedException e) {
+                throw new IOException(e.getMessage(), e);
             }
-        } catch (RunRejectedException e) {
-            throw new IOException(e.getMessage(), e);
+            removed.close();
+            lockId = currentLockId();
         }
-        createProgramLock(programLock);
+        if (programLock.toFile().length() == 0) {
+            ProcessGroupRecord.erase(programLock);
+        }
+        programLockId = StateProof.fileId(programLock);
+        if (!recorded.equals(List.of(lockId, programLockId))) {
+            save(incarnations);
+        }
     }
 
     /** Creates the directory again if it was removed. In /tmp, another user may have taken its name since. */
@@ -184,14 +294,14 @@ final class StateDirectory implements AutoCloseable {
     }
 
     private Path sibling(String suffix) {
-        return state.resolveSibling(fileName(history.instance()) + suffix);
+        return state.resolveSibling(fileName(instance) + suffix);
     }
 
     private Path directory() {
         return Objects.requireNonNull(state.getParent());
     }
 
-    private Path root() {
+    Path root() {
         return Objects.requireNonNull(directory().toAbsolutePath().getParent());
     }
 
@@ -199,8 +309,8 @@ final class StateDirectory implements AutoCloseable {
         return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static String lockId(Path lock) throws IOException {
-        return StateProof.bootId().orElse("unknown") + " " + StateProof.fileId(lock);
+    private String currentLockId() throws IOException {
+        return bootId.orElse("unproven") + " " + StateProof.fileId(sibling(".lock"));
     }
 
     private static void createPrivately(Path directory) throws IOException {
@@ -208,13 +318,6 @@ final class StateDirectory implements AutoCloseable {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
-    }
-
-    private static void createProgramLock(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            Files.createFile(file);
-        }
-        ProcessGroupRecord.reserve(file);
     }
 
     static Path programLock(Path root, String pool, String instance) {
@@ -240,74 +343,90 @@ final class StateDirectory implements AutoCloseable {
      */
     boolean awaitEndOfEarlierPrograms(Duration timeout, Predicate<Duration> ends, Time time) {
         try {
-            if (isProgramGone(time)) {
-                earlierRunsEnded = haveEarlierRunsEnded();
-                return true;
+            if (!isProgramGone(time)) {
+                reporter.accept("The program of an earlier process is still being stopped; waiting for it.");
+                long end = time.nanoTime() + timeout.toNanos();
+                do {
+                    if (time.nanoTime() - end >= 0) {
+                        rejectLivingProgram();
+                        abandonProgramLock();
+                        return true;
+                    }
+                    if (ends.test(POLL_INTERVAL)) {
+                        return false;
+                    }
+                } while (!isProgramGone(time));
             }
-            reporter.accept("The program of an earlier run is still being stopped; waiting for it.");
-            long end = time.nanoTime() + timeout.toNanos();
-            while (time.nanoTime() - end < 0) {
-                if (ends.test(POLL_INTERVAL)) {
-                    return false;
-                }
-                if (isProgramGone(time)) {
-                    earlierRunsEnded = haveEarlierRunsEnded();
-                    return true;
-                }
-            }
-            List<Long> living = ProcessGroupRecord.read(programLock)
-                    .map(ProcessGroupRecord::liveProcesses)
-                    .orElse(List.of());
+            possibleSurvivor().ifPresent(this::forgetEarlierIncarnations);
+        } catch (IOException e) {
+            forgetEarlierIncarnations("Can't check " + programLock + ": " + e);
+        }
+        return true;
+    }
+
+    private void rejectLivingProgram() throws IOException {
+        Optional<ProcessGroupRecord> record = ProcessGroupRecord.read(programLock);
+        List<Long> living = record.map(ProcessGroupRecord::liveProcesses).orElse(List.of());
+        if (!living.isEmpty()
+                || record.filter(ProcessGroupRecord::isOfOtherContainer).isPresent()) {
             throw new RunRejectedException(
                     ExitStatus.PRECONDITION,
-                    "A program of an earlier run of " + history.instance() + " of " + history.pool()
-                            + " is still alive on this host: "
+                    "An earlier program of " + instance + " of " + pool + " is still alive on this host: "
                             + (living.isEmpty()
-                                    ? "it has " + programLock + " open ('fuser " + programLock + "' shows the process)"
+                                    ? "it has " + programLock + " open in another container"
                                     : "process " + living.get(0))
                             + ". Stop it first: two must not run at once.");
-        } catch (IOException e) {
-            throw new RunRejectedException(ExitStatus.FAILED, "Can't lock " + programLock + ": " + e);
         }
     }
 
     /**
-     * Whether all processes of earlier runs have certainly ended. A process that has left the program's group does not
-     * prevent this run, but its old lease must expire first.
+     * A daemon that the program has started, such as ssh-agent, inherits the lock and may keep it forever. With a new
+     * file, it delays only this start.
      */
-    private boolean haveEarlierRunsEnded() throws IOException {
-        Optional<String> doubt = ProcessGroupRecord.read(programLock)
-                .flatMap(record -> record.possibleSurvivor(history.pool(), history.instance()));
-        doubt.ifPresent(why -> reporter.accept(why + ". The lease of that run has to expire first."));
-        return doubt.isEmpty();
+    private void abandonProgramLock() throws IOException {
+        forgetEarlierIncarnations(
+                "A process outside of the earlier program's session still has " + programLock + " locked");
+        Path next = sibling(".program.tmp");
+        ProcessGroupRecord.erase(next);
+        Files.move(next, programLock, StandardCopyOption.ATOMIC_MOVE);
+        programLockId = StateProof.fileId(programLock);
     }
 
-    /**
-     * Records a new run on disk, and then returns its incarnation. It supersedes the earlier runs, the first and the
-     * latest of them, unless processes of their programs may still live.
-     */
+    /** Returns why a process of an earlier program may live, although its lock is free and its session has ended. */
+    private Optional<String> possibleSurvivor() throws IOException {
+        if (!StateProof.fileId(programLock).equals(programLockId)) {
+            return Optional.of(programLock + " was replaced, so an earlier program may still run");
+        }
+        return ProcessGroupRecord.read(programLock).flatMap(record -> record.possibleSurvivor(pool, instance));
+    }
+
+    /** Records a new incarnation on disk, and then returns it. It supersedes those that are proven to be dead. */
     Incarnation recordNewRun() {
-        Incarnation run = Incarnation.random();
-        List<Long> dead = earlierRunsEnded ? StateProof.toSupersede(history.runs()) : List.of();
+        Incarnation incarnation = Incarnation.random();
+        List<Long> dead = StateProof.toSupersede(incarnations);
         List<Long> all = new ArrayList<>(dead);
-        all.add(run.number());
-        saveRuns(all);
-        return run.superseding(dead);
+        all.add(incarnation.number());
+        save(all);
+        return incarnation.superseding(dead);
     }
 
-    /** Records that the cluster has registered this run: earlier runs need not be superseded again. */
-    void recordRegistration(Incarnation run) {
-        saveRuns(List.of(run.number()));
+    /** Records that the cluster has registered this incarnation: earlier ones need not be superseded again. */
+    void recordRegistration(Incarnation incarnation) {
+        save(List.of(incarnation.number()));
     }
 
-    private void saveRuns(List<Long> runs) {
-        RunHistory next = history.withRuns(runs);
+    private void save(List<Long> numbers) {
+        incarnations = numbers;
+        String text = new IncarnationRecord(pool, instance, numbers, lockId, programLockId).text();
         try {
-            DurableFiles.writeAtomically(state, next.text().getBytes(StandardCharsets.UTF_8));
+            DurableFiles.writeAtomically(state, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new RunRejectedException(ExitStatus.FAILED, "Can't write " + state + ": " + e);
+            reporter.accept("Can't write " + state + " (" + e
+                    + "). After a crash, the next process may have to wait for the old lease.");
+            if (numbers.isEmpty()) { // The old record must not count later. Removing it needs no room on the disk.
+                boolean unused = state.toFile().delete();
+            }
         }
-        history = next;
     }
 
     private boolean isProgramGone(Time time) throws IOException {
@@ -343,7 +462,7 @@ final class StateDirectory implements AutoCloseable {
             lock = Optional.empty();
         }
         if (lock.isEmpty()) {
-            String owner = Files.readString(path).strip();
+            String owner = Files.readString(path, StandardCharsets.ISO_8859_1).strip();
             channel.close();
             throw new RunRejectedException(
                     ExitStatus.PRECONDITION,
@@ -351,44 +470,13 @@ final class StateDirectory implements AutoCloseable {
                             + " is running on this host" + (owner.isEmpty() ? "" : " (process " + owner + ")")
                             + ": it holds " + path + ".");
         }
-        channel.truncate(0);
-        channel.write(StandardCharsets.UTF_8.encode(ProcessHandle.current().pid() + "\n"));
+        try {
+            channel.truncate(0);
+            channel.write(StandardCharsets.UTF_8.encode(ProcessHandle.current().pid() + "\n"));
+        } catch (IOException diskIsFull) {
+            // Only the message above needs the process id.
+        }
         return channel;
-    }
-
-    private static RunHistory read(Path state, RunHistory empty, Consumer<String> reporter) throws IOException {
-        if (!Files.exists(state)) {
-            return empty;
-        }
-        String text = new String(Files.readAllBytes(state), StandardCharsets.UTF_8);
-        RunHistory.ParseResult parseResult = RunHistory.read(text, empty.pool(), empty.instance());
-        if (parseResult instanceof RunHistory.ParseResult.Foreign foreign) {
-            throw new RunRejectedException(
-                    ExitStatus.FAILED,
-                    state + " does not belong to this instance: " + foreign.why()
-                            + ". It was not changed: move it away, or choose another --state-dir.");
-        }
-        if (parseResult instanceof RunHistory.ParseResult.Parsed valid) {
-            if (valid.history().host().equals(empty.host())) {
-                if (valid.history().hasOtherLockInSameBoot(empty)) {
-                    reporter.accept(state + " was copied, or its lock file was replaced, so it is ignored. The lease of"
-                            + " an earlier run has to expire first.");
-                    return empty;
-                }
-                return empty.withRuns(valid.history().runs());
-            }
-            reporter.accept(
-                    state + " was written on another host (" + valid.history().host()
-                            + "), or before the last boot of this one, so it is ignored. The lease of an earlier run"
-                            + " has to expire first.");
-            return empty;
-        }
-        if (parseResult instanceof RunHistory.ParseResult.Corrupt) {
-            reporter.accept(state
-                    + " is damaged, so earlier runs are unknown. The lease of an earlier run has to expire first.");
-            return empty;
-        }
-        throw new IllegalStateException("unknown result " + parseResult);
     }
 
     /** Maps a name to a file name. File names can't contain a slash, and pool and instance names no plus. */
@@ -403,91 +491,6 @@ final class StateDirectory implements AutoCloseable {
             lockChannel.close();
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't close the lock of " + state + ": " + e);
-        }
-    }
-
-    /**
-     * History of an instance's runs: the last one that the cluster has registered, and all later ones.
-     *
-     * @param host on which this was written; on another host it says nothing
-     * @param runs their incarnations
-     * @param lock boot id, and device and inode of the lock file under which this was written; empty in files of 1.0.0
-     */
-    record RunHistory(String pool, String instance, String host, List<Long> runs, String lock) {
-
-        private static final String HEADER = "coordctl run, state 1";
-
-        RunHistory {
-            runs = List.copyOf(runs);
-        }
-
-        /** Result of parsing a state file. */
-        sealed interface ParseResult {
-
-            record Parsed(RunHistory history) implements ParseResult {}
-
-            /** Incomplete or damaged file of coordctl; it says nothing. */
-            record Corrupt() implements ParseResult {}
-
-            /** File of another program, another instance, or a later release. */
-            record Foreign(String why) implements ParseResult {}
-        }
-
-        RunHistory withRuns(List<Long> newRuns) {
-            return new RunHistory(pool, instance, host, newRuns, lock);
-        }
-
-        /** Whether the writer of this history may still live, although the lock of the current one was free. */
-        boolean hasOtherLockInSameBoot(RunHistory current) {
-            String boot = current.lock.substring(0, current.lock.indexOf(' ') + 1);
-            return lock.startsWith(boot) && !lock.equals(current.lock);
-        }
-
-        /** Formats the history with a checksum, by which {@link #read} detects any change. */
-        String text() {
-            String body = HEADER + "\npool " + pool + "\ninstance " + instance + "\nhost " + host + "\nruns"
-                    + runs.stream().map(run -> " " + Long.toUnsignedString(run)).collect(Collectors.joining())
-                    + "\nlock " + lock + "\n";
-            return body + "sum " + checksum(body) + "\n";
-        }
-
-        static ParseResult read(String text, String pool, String instance) {
-            if (text.isEmpty() || (text.length() < HEADER.length() && HEADER.startsWith(text))) {
-                return new ParseResult.Corrupt();
-            }
-            if (!text.startsWith(HEADER)) {
-                return new ParseResult.Foreign("it is not a state file of this release of 'coordctl run'");
-            }
-            int sumAt = text.lastIndexOf("sum ");
-            if (sumAt < 0 || !text.substring(sumAt).equals("sum " + checksum(text.substring(0, sumAt)) + "\n")) {
-                return new ParseResult.Corrupt();
-            }
-            List<String> lines = text.lines().toList();
-            RunHistory history = new RunHistory(
-                    after("pool ", lines.get(1)),
-                    after("instance ", lines.get(2)),
-                    after("host ", lines.get(3)),
-                    numbers(after("runs", lines.get(4))),
-                    lines.get(5).startsWith("lock ") ? after("lock ", lines.get(5)) : "");
-            boolean ours = history.pool.equals(pool) && history.instance.equals(instance);
-            return ours
-                    ? new ParseResult.Parsed(history)
-                    : new ParseResult.Foreign("it belongs to " + history.instance + " of " + history.pool);
-        }
-
-        private static String after(String key, String line) {
-            return line.substring(key.length());
-        }
-
-        private static List<Long> numbers(String text) {
-            Stream<String> words = Arrays.stream(text.split(" ", -1)).filter(word -> !word.isEmpty());
-            return words.map(Long::parseUnsignedLong).toList();
-        }
-
-        private static String checksum(String body) {
-            CRC32 sum = new CRC32();
-            sum.update(body.getBytes(StandardCharsets.UTF_8));
-            return Long.toHexString(sum.getValue());
         }
     }
 }

@@ -27,8 +27,6 @@ public final class StateOptions {
     }
 
     private static Path defaultRoot(CommandContext context) {
-        String temporary = context.environmentVariable("TMPDIR");
-        return context.stateDirectory()
-                .orElseGet(() -> StateDirectory.privateRootIn(Path.of(temporary.isEmpty() ? "/tmp" : temporary)));
+        return context.stateDirectory().orElseGet(() -> StateRoots.of(context).withoutHome());
     }
 }

@@ -36,6 +36,7 @@ public final class SupervisedJob {
             Detachment detachment) {}
 
     private final JobHost host;
+    private final Path root;
     private final Consumer<String> reporter;
     private final ScheduledProgram program;
     private final RunConfig runConfig;
@@ -50,7 +51,8 @@ public final class SupervisedJob {
         this.host = host;
         this.reporter = reporter;
         this.member = spec.member();
-        ProcessSpec process = process(spec, host.root());
+        this.root = host.rootFor(member, reporter);
+        ProcessSpec process = process(spec, root);
         this.program = new ScheduledProgram(
                 spec.definition(), process, reporter, host.context().time());
         this.runConfig = new RunConfig(
@@ -62,7 +64,7 @@ public final class SupervisedJob {
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
                 Optional.of(program),
                 budget,
-                StateDirectory.programLock(host.root(), member.pool(), member.instanceId()),
+                StateDirectory.programLock(root, member.pool(), member.instanceId()),
                 false);
         this.supervisor = new Supervisor(runConfig, reporter, host.context().time());
         this.thread =
@@ -88,7 +90,7 @@ public final class SupervisedJob {
     /** Changes the job from its next run on. It also takes back a {@link #remove} that is not complete. */
     public synchronized void replace(JobSpec spec) {
         member = spec.member();
-        program.replace(spec.definition(), process(spec, host.root()));
+        program.replace(spec.definition(), process(spec, root));
         execution.ifPresent(each -> each.update(spec.member()));
     }
 
@@ -132,8 +134,7 @@ public final class SupervisedJob {
 
     private void runOnce() throws IOException, InterruptedException {
         Member first = currentMember();
-        try (StateDirectory directory =
-                StateDirectory.open(host.root(), first.pool(), first.instanceId(), HostInfo.name(), reporter)) {
+        try (StateDirectory directory = StateDirectory.open(root, first.pool(), first.instanceId(), reporter)) {
             if (directory.isNew() && supervisor.awaitEndingSignal(firstDelay(first))) {
                 return;
             }

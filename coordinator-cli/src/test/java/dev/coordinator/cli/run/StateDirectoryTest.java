@@ -1,5 +1,6 @@
 package dev.coordinator.cli.run;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,10 +8,14 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.internal.KernelFiles;
+import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.StateDirectoryCases;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,31 +37,37 @@ class StateDirectoryTest {
 
     private final ManualTime time = new ManualTime();
     private final List<String> messages = new ArrayList<>();
+    private KernelFiles kernel;
 
-    @Test
-    void aRunSupersedesAllRunsSinceTheLastConfirmedOne() {
-        Incarnation first = recordUnregisteredRun();
-        Incarnation second = recordUnregisteredRun();
-        Incarnation third = recordRegisteredRun();
-        Incarnation fourth = recordUnregisteredRun();
-
-        assertThat(first.supersedes()).isEmpty();
-        assertThat(second.supersedes()).containsExactly(first.number());
-        assertThat(third.supersedes()).containsExactly(first.number(), second.number());
-        assertThat(fourth.supersedes()).containsExactly(third.number());
-        assertThat(messages).isEmpty();
+    @BeforeEach
+    void showALocalDisk(@TempDir Path folder) throws IOException {
+        StateDirectoryCases.writeKernelFiles(folder.resolve("boot"), folder.resolve("mounts"));
+        kernel = new KernelFiles(folder.resolve("boot"), folder.resolve("mounts"));
     }
 
     @Test
     void aUserWithoutAHomeGetsARootThatNoOtherCanWrite() throws Exception {
-        Path made = StateDirectory.privateRootIn(root);
+        StateRoots roots = new StateRoots(List.of(root.resolve("missing"), root));
+        Path made = roots.withoutHome();
 
         assertThat(made.getFileName().toString()).matches("coordctl-\\d+");
-        assertThat(StateDirectory.privateRootIn(root)).isEqualTo(made);
+        assertThat(roots.withoutHome()).isEqualTo(made);
         Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThatThrownBy(() -> StateDirectory.privateRootIn(root)).hasMessageContaining("is not private");
-        assertThatThrownBy(() -> StateDirectory.privateRootIn(root.resolve("missing")))
+        assertThatThrownBy(roots::withoutHome)
+                .hasMessageContaining("is not private")
                 .hasMessageEndingWith("Set --state-dir or HOME.");
+    }
+
+    @Test
+    void eachUnusableRootKeepsASubstituteOfItsOwn() throws Exception {
+        StateRoots roots = new StateRoots(List.of(root.resolve("missing"), root));
+        Path file = Files.createFile(root.resolve("file"));
+
+        Path substitute = roots.usable(file, "p", "i", messages::add);
+
+        assertThat(substitute).isDirectory().startsWith(roots.withoutHome());
+        assertThat(roots.usable(file, "p", "i", messages::add)).isEqualTo(substitute);
+        assertThat(roots.usable(file.resolve("other"), "p", "i", messages::add)).isNotEqualTo(substitute);
     }
 
     /** A cleaner of /tmp removes files one by one, and directories once they are empty. */
@@ -64,17 +76,17 @@ class StateDirectoryTest {
     void whatACleanerHasRemovedIsCreatedAgain(String removed) throws Exception {
         Path cleaned = root.resolve("cleaned");
         Incarnation first;
-        try (StateDirectory directory = StateDirectory.open(cleaned, "p", "i", "host", messages::add)) {
+        try (StateDirectory directory = StateDirectory.open(cleaned, "p", "i", kernel, messages::add)) {
             first = directory.recordNewRun();
             MoreFiles.deleteRecursively(cleaned.resolve(removed), RecursiveDeleteOption.ALLOW_INSECURE);
 
             directory.restoreFiles();
 
             assertThat(directory.programLock()).isNotEmptyFile();
-            assertThatThrownBy(() -> StateDirectory.open(cleaned, "p", "i", "host", messages::add))
+            assertThatThrownBy(() -> StateDirectory.open(cleaned, "p", "i", kernel, messages::add))
                     .hasMessageContaining("is running on this host");
         }
-        try (StateDirectory next = StateDirectory.open(cleaned, "p", "i", "host", messages::add)) {
+        try (StateDirectory next = StateDirectory.open(cleaned, "p", "i", kernel, messages::add)) {
             assertThat(next.recordNewRun().supersedes()).containsExactly(first.number());
         }
     }
@@ -96,9 +108,9 @@ class StateDirectoryTest {
     @Test
     void everyInstanceOfEveryPoolHasItsOwnDirectory() throws IOException {
         String longest = "..".repeat(126) + ".";
-        try (StateDirectory one = open("a/b", "c", "here");
-                StateDirectory other = open("a", "b/c", "here");
-                StateDirectory dots = open(longest, ".".repeat(128), "here")) {
+        try (StateDirectory one = open("a/b", "c");
+                StateDirectory other = open("a", "b/c");
+                StateDirectory dots = open(longest, ".".repeat(128))) {
             assertThat(Stream.of(one, other, dots)
                             .map(each -> each.recordNewRun().supersedes()))
                     .containsOnly(List.of());
@@ -109,54 +121,60 @@ class StateDirectoryTest {
         }
     }
 
+    /**
+     * Releases up to 1.1.0 read lines by position, and compare the checksum of everything before the last. They ignore a
+     * record unless its host is their {@code NAME/ID}.
+     */
     @Test
-    void stateOfAnotherHostIsIgnored() {
-        recordRegisteredRun();
-
-        try (StateDirectory elsewhere = open("orders", "app-1", "there")) {
-            assertThat(elsewhere.recordNewRun().supersedes()).isEmpty();
-        }
-        assertThat(messages).singleElement().asString().contains("here");
-    }
-
-    @Test
-    void aCopyOnTheSameHostDoesNotSupersedeALiveRun() throws IOException {
-        try (StateDirectory live = open("orders", "app-1", "here")) {
-            live.recordNewRun();
-            Path copy = root.resolve("copy");
-            Files.copy(
-                    state(), Files.createDirectories(copy.resolve("orders.d")).resolve("app-1.state"));
-
-            try (StateDirectory second = StateDirectory.open(copy, "orders", "app-1", "here", messages::add)) {
-                assertThat(second.recordNewRun().supersedes()).isEmpty();
-            }
-        }
-        assertThat(messages).singleElement().asString().contains("was copied");
-    }
-
-    /** Release 1.0.0 reads the first five lines by position, and compares the checksum of everything before the last. */
-    @Test
-    void theStateFileStaysReadableAfterARollback() throws IOException {
+    void afterARollbackTheRecordIsReadableAndIgnored() throws IOException {
         String run = Long.toUnsignedString(recordRegisteredRun().number());
 
         String text = Files.readString(state());
 
         String body = text.substring(0, text.lastIndexOf("sum "));
         assertThat(body)
-                .startsWith("coordctl run, state 1\npool orders\ninstance app-1\nhost here\nruns " + run + "\n");
+                .matches("(?s)coordctl run, state 1\npool orders\ninstance app-1\nhost [^/\n]+\nruns " + run
+                        + "\nlock .*");
         assertThat(text).isEqualTo(withChecksum(body));
     }
 
     @Test
-    void aStateFileWithoutALockOrFromAnEarlierBootIsUsed() throws IOException {
+    void aRecordOfAReleaseCountsOnlyIfItNamesThisBootAndLock() throws IOException {
         recordRegisteredRun();
-        for (String lock : List.of("", "lock earlier-boot 1:2\n")) {
-            Files.writeString(
-                    state(),
-                    withChecksum("coordctl run, state 1\npool orders\ninstance app-1\nhost here\nruns 7\n" + lock));
+        String file = StateProof.fileId(root.resolve("orders.d/app-1.lock"));
+        String boot = kernel.bootId().orElseThrow();
 
-            assertThat(recordUnregisteredRun().supersedes()).containsExactly(7L);
+        assertThat(supersededByRecordWith("lock " + boot + " " + file + "\n")).containsExactly(7L);
+        assertThat(supersededByRecordWith("lock earlier-boot " + file + "\n")).isEmpty();
+        assertThat(supersededByRecordWith("lock " + boot + " 1:2\n")).isEmpty();
+        assertThat(supersededByRecordWith("")).isEmpty();
+    }
+
+    private List<Long> supersededByRecordWith(String lock) throws IOException {
+        Files.writeString(
+                state(),
+                withChecksum("coordctl run, state 1\npool orders\ninstance app-1\nhost db/4f1d\nruns 6 7\n" + lock));
+        return recordUnregisteredRun().supersedes();
+    }
+
+    /** The program may outlive coordctl, and only that file would show it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"removed", "copied", "", "torn", "x y z a b"})
+    void nothingIsSupersededIfTheLockOfTheProgramWasChanged(String change) throws IOException {
+        recordRegisteredRun();
+        Path program = root.resolve("orders.d/app-1.program");
+        switch (change) {
+            case "removed" -> Files.delete(program);
+            case "copied" -> Files.move(Files.copy(program, root.resolve("copy")), program, REPLACE_EXISTING);
+            default -> Files.writeString(program, change);
         }
+
+        open("orders", "app-1").close(); // It has repaired the file, but was killed before it joined.
+        Incarnation second = recordUnregisteredRun();
+
+        assertThat(second.supersedes()).isEmpty();
+        assertThat(recordUnregisteredRun().supersedes()).containsExactly(second.number());
+        assertThat(messages).singleElement().asString().startsWith(program.toString());
     }
 
     private static String withChecksum(String body) {
@@ -173,7 +191,7 @@ class StateDirectoryTest {
         for (int length = 0; length < whole.length(); length++) {
             messages.clear();
             Files.writeString(state(), whole.substring(0, length));
-            try (StateDirectory directory = open("orders", "app-1", "here")) {
+            try (StateDirectory directory = open("orders", "app-1")) {
                 assertThat(directory.recordNewRun().supersedes())
                         .as("%d of %s", length, whole)
                         .isEmpty();
@@ -194,41 +212,39 @@ class StateDirectoryTest {
     }
 
     @Test
-    void foreignFilesAreNeverChanged() throws IOException {
+    void foreignFilesAreMovedAsideAndSupersedeNothing() throws IOException {
         recordRegisteredRun();
-        String another = Files.readString(state()).replace("pool orders", "pool others");
-        for (String foreign : List.of("precious\n", "coordctl run, state 2\n")) {
-            Files.writeString(state(), foreign);
+        String own = Files.readString(state());
+        String another = withChecksum(own.substring(0, own.lastIndexOf("sum ")).replace("pool orders", "pool others"));
+        List<String> foreign = List.of("precious\n", "coordctl run, state 2\n", another);
+        for (String text : foreign) {
+            Files.writeString(state(), text);
 
-            assertThatThrownBy(() -> open("orders", "app-1", "here"))
-                    .isInstanceOf(RunRejectedException.class)
-                    .hasMessageStartingWith(state().toString())
-                    .hasMessageContaining("--state-dir");
-            assertThat(state()).hasContent(foreign);
+            assertThat(recordUnregisteredRun().supersedes()).isEmpty();
         }
-        Files.writeString(state(), another);
-        assertThat(recordUnregisteredRun().supersedes()).isEmpty(); // A wrong checksum counts as a torn write.
-        Files.move(state(), root.resolve("elsewhere"));
-        try (StateDirectory other = open("others", "app-1", "here")) {
-            other.recordNewRun();
+        List<String> kept = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve("orders.d"), "*.ignored-*")) {
+            for (Path file : files) {
+                kept.add(Files.readString(file));
+            }
         }
-        Files.copy(root.resolve("others.d/app-1.state"), state());
-        assertThatThrownBy(() -> open("orders", "app-1", "here")).hasMessageContainingAll("app-1", "others");
+        assertThat(kept).containsExactlyInAnyOrderElementsOf(foreign);
     }
 
     @Test
     void aDirectoryThatCannotBeCreatedIsReported() throws IOException {
         Path file = Files.createFile(root.resolve("file"));
 
-        assertThatThrownBy(() -> StateDirectory.open(file, "orders", "app-1", "here", messages::add))
+        assertThatThrownBy(() -> StateDirectory.open(file, "orders", "app-1", kernel, messages::add))
                 .isInstanceOf(RunRejectedException.class)
                 .hasMessageContaining(file.toString());
     }
 
     @Test
     @FullTier("starts flock")
-    void waitingForAnEarlierProgramCanBeCancelled() throws Exception {
-        try (StateDirectory directory = open("orders", "app-1", "here")) {
+    void aDaemonThatInheritedTheLockDelaysOneStartAndIsNotDeclaredDead() throws Exception {
+        recordRegisteredRun();
+        try (StateDirectory directory = open("orders", "app-1")) {
             Process program = new ProcessBuilder(
                             "sh",
                             "-c",
@@ -240,14 +256,17 @@ class StateDirectoryTest {
 
                 assertThat(directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true, time))
                         .isFalse();
-                assertThatThrownBy(() -> directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
-                        .isInstanceOf(RunRejectedException.class)
-                        .hasMessageContainingAll("app-1", "orders");
+                assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
+                        .isTrue();
+                Incarnation besideDaemon = directory.recordNewRun();
+                assertThat(besideDaemon.supersedes()).isEmpty();
+
+                assertThat(directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true, time))
+                        .isTrue();
+                assertThat(directory.recordNewRun().supersedes()).containsExactly(besideDaemon.number());
             } finally {
                 program.destroyForcibly().waitFor();
             }
-            assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> true, time))
-                    .isTrue();
         }
     }
 
@@ -256,7 +275,7 @@ class StateDirectoryTest {
     @FullTier("starts flock")
     void aProgramThatClosedItsLockStillPreventsTheNextRun() throws Exception {
         recordRegisteredRun();
-        try (StateDirectory directory = open("orders", "app-1", "here")) {
+        try (StateDirectory directory = open("orders", "app-1")) {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
             try {
                 ProcessGroupRecord record = ProcessGroupRecord.of(program.pid());
@@ -281,7 +300,7 @@ class StateDirectoryTest {
     @FullTier("starts flock")
     void aRunWhoseProgramMayStillLiveIsNotSuperseded() throws Exception {
         recordRegisteredRun();
-        try (StateDirectory directory = open("orders", "app-1", "here")) {
+        try (StateDirectory directory = open("orders", "app-1")) {
             ProcessGroupRecord own =
                     ProcessGroupRecord.of(ProcessHandle.current().pid());
             new ProcessGroupRecord(1, 1, own.bootId(), "pid:[1]", false).write(directory.programLock(), "word");
@@ -298,20 +317,20 @@ class StateDirectoryTest {
     }
 
     private Incarnation recordUnregisteredRun() {
-        try (StateDirectory directory = open("orders", "app-1", "here")) {
+        try (StateDirectory directory = open("orders", "app-1")) {
             return directory.recordNewRun();
         }
     }
 
     private Incarnation recordRegisteredRun() {
-        try (StateDirectory directory = open("orders", "app-1", "here")) {
+        try (StateDirectory directory = open("orders", "app-1")) {
             Incarnation run = directory.recordNewRun();
             directory.recordRegistration(run);
             return run;
         }
     }
 
-    private StateDirectory open(String pool, String instance, String host) {
-        return StateDirectory.open(root, pool, instance, host, messages::add);
+    private StateDirectory open(String pool, String instance) {
+        return StateDirectory.open(root, pool, instance, kernel, messages::add);
     }
 }
