@@ -1,4 +1,4 @@
-"""The option `state_dir`: proof that earlier processes of an instance have ended, so that a new one needn't wait for them."""
+"""The option `state_dir`: proof that earlier processes of an instance have ended, so that a new one needn't wait."""
 import json
 import os
 import re

@@ -22,8 +22,8 @@ class Host:
         self._folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         self._root = self._folder / "state"
         self._processes: Dict[str, StateDirectory] = {}
-        files = {"BOOT_ID": self._folder / "boot", "MOUNT_TABLE": self._folder / "mounts"}
-        cleanup.enter_context(mock.patch.multiple("coordinator._state_directory", PATIENCE=0, **files))
+        for name, value in {"BOOT_ID": self._folder / "boot", "MOUNT_TABLE": self._folder / "mounts", "PATIENCE": 0}.items():
+            cleanup.enter_context(mock.patch(f"coordinator._state_directory.{name}", value))
         self.boot("first")
         self.mounts("ext4")
 
