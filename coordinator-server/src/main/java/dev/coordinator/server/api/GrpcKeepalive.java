@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
  * How a node finds out that a gRPC client is gone, so that it can free the connection.
  *
  * <p>gRPC keeps a timer for each connection to send a ping. On a connection with regular check-ins, that timer wakes a
- * thread nearly as often as the check-ins do, only to be set again. TCP keepalive costs nothing while data arrives. So
- * the kernel looks for hosts that have vanished. Pings are rare, and find what the kernel can't see: a frozen client, or
- * one that has vanished behind a proxy.
+ * thread nearly as often as the check-ins do, only to be set again. So on TCP, {@link SilentConnectionPinger} sends the
+ * regular pings, and the kernel closes the connection if the client's host doesn't acknowledge them. gRPC's own pings
+ * are rare, and find what the kernel can't see: a frozen client, or one that has vanished behind a proxy.
  */
 final class GrpcKeepalive {
 
@@ -20,6 +20,7 @@ final class GrpcKeepalive {
 
     private static final int RESPONSE_SECONDS = 10;
     private static final int RARE_PING_MINUTES = 5;
+    private static final int UNACKNOWLEDGED_MILLIS = 70_000;
 
     private GrpcKeepalive() {}
 
@@ -29,16 +30,13 @@ final class GrpcKeepalive {
                 .keepAliveTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** For a TCP listener. Without epoll, the needed socket options are missing, and pings do all the work. */
+    /** For a TCP listener. Without epoll, the needed socket option is missing, and gRPC's pings do that work. */
     static NettyServerBuilder forTcp(NettyServerBuilder server, EventLoops loops) {
         if (!loops.isNative()) {
             return withPings(server);
         }
-        int giveUpMillis = (int) TimeUnit.SECONDS.toMillis(SILENCE_SECONDS + RESPONSE_SECONDS);
         return server.keepAliveTime(RARE_PING_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
-                .withChildOption(EpollChannelOption.TCP_KEEPIDLE, SILENCE_SECONDS)
-                .withChildOption(EpollChannelOption.TCP_KEEPINTVL, RESPONSE_SECONDS / 2)
-                .withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, giveUpMillis);
+                .withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);
     }
 }

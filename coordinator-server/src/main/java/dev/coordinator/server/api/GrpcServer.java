@@ -108,17 +108,20 @@ final class GrpcServer {
     private void listen(TcpListenAddress listenAddress, Optional<ListenerTls> tls, TlsHandshakes handshakes)
             throws IOException {
         ChannelFactory<ServerChannel> channels = loops.tcpServerChannels(connectionAcceptLimiter);
-        NettyServerBuilder server = GrpcKeepalive.forTcp(limitedServer(listenAddress.address()), loops)
-                .channelFactory(channels);
-        // The library receives connections after their handshake, and takes them for plain text.
-        tls.ifPresent(listener -> server.bossEventLoopGroup(handshakes.group()).channelFactory(() -> {
+        NettyServerBuilder server = GrpcKeepalive.forTcp(limitedServer(listenAddress.address()), loops);
+        if (tls.isPresent()) {
+            server.bossEventLoopGroup(handshakes.group());
+        }
+        server.channelFactory(() -> {
             ServerChannel channel = channels.newChannel();
-            channel.pipeline()
+            // The library receives connections after their handshake, and takes them for plain text.
+            tls.ifPresent(listener -> channel.pipeline()
                     .addLast(handshakes.acceptor(
                             listener.serverContext(HTTP2),
-                            (connection, handler) -> welcome(connection, handler, listener, handshakes.isCrowded())));
+                            (connection, handler) -> welcome(connection, handler, listener, handshakes.isCrowded()))));
+            channel.pipeline().addLast(new SilentConnectionPinger(time));
             return channel;
-        }));
+        });
         try {
             serve(server);
         } catch (IOException e) {

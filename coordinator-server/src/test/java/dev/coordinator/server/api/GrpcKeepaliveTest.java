@@ -12,7 +12,6 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollChannelOption;
 import java.net.InetAddress;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class GrpcKeepaliveTest {
 
     @Test
-    void theKernelGivesUpOnAVanishedHostAfterSeventySeconds() throws Exception {
+    void theKernelGivesUpOnAHostThatAcknowledgesNothingForSeventySeconds() throws Exception {
         EventLoops loops = EventLoops.start("test");
         CompletableFuture<Channel> accepted = new CompletableFuture<>();
         InetAddress loopback = InetAddress.getLoopbackAddress();
@@ -40,9 +39,6 @@ final class GrpcKeepaliveTest {
                     .config();
 
             assertThat(client.isConnected()).isTrue();
-            assertThat(socket.getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
-            assertThat(socket.getOption(EpollChannelOption.TCP_KEEPIDLE)).isEqualTo(60);
-            assertThat(socket.getOption(EpollChannelOption.TCP_KEEPINTVL)).isEqualTo(5);
             assertThat(socket.getOption(EpollChannelOption.TCP_USER_TIMEOUT)).isEqualTo(70_000);
         } finally {
             server.shutdownNow();
