@@ -11,6 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.MethodMatcher;
@@ -60,6 +62,8 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     /** Kotlin adds a parameter of this type to each {@code suspend} function. */
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
+
+    private static final Log LOG = LogFactory.getLog(PrimaryOnlyPostProcessor.class);
 
     private final Advisor primaryOnly;
     private final Environment environment;
@@ -164,6 +168,11 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                             method,
                             "it is an init or destroy method, which Spring calls on every instance. Use a"
                                     + " PrimaryLifecycle");
+                }
+                if (discardsIntegrationMessages(method)) {
+                    LOG.warn("a standby discards the messages of the @PrimaryOnly method " + type.getName() + "."
+                            + method.getName() + ". Unless every instance receives each message, start its endpoint on"
+                            + " the primary only, with a PrimaryLifecycle");
                 }
             });
         }
@@ -294,7 +303,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("a standby would log an error at each run, because it has no value to return. Let the"
                     + " @Scheduled method return void");
         }
-        if (AnnotatedElementUtils.isAnnotated(method, MESSAGE_MAPPING) || discardsIntegrationMessages(method)) {
+        if (AnnotatedElementUtils.isAnnotated(method, MESSAGE_MAPPING)) {
             return Optional.of("a standby would discard the messages. Start the listener on the primary only, with a"
                     + " PrimaryLifecycle");
         }
@@ -305,7 +314,10 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return WebRequests.problem(method);
     }
 
-    /** Spring Integration's handlers have no common annotation. On a standby, one that returns a value throws instead. */
+    /**
+     * Spring Integration's handlers have no common annotation. On a standby, one that returns a value throws instead.
+     * Discarding is right if each instance has its own source of messages, such as a poller, so it isn't rejected.
+     */
     private static boolean discardsIntegrationMessages(Method method) {
         return method.getReturnType() == void.class
                 && Stream.of("ServiceActivator", "Router", "Splitter", "Aggregator")

@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,8 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.EnableCaching;
@@ -85,7 +88,6 @@ final class GuardTest {
         "ContextAware, to inject a dependency",
         "Suspending, a suspend function",
         "CircularListener, circular reference",
-        "MessageHandler, would discard the messages",
         "EpochFromRequest, Inject CurrentEpoch",
         "AsyncRequest, would confirm requests",
         "StartListener, no instance is primary yet",
@@ -164,6 +166,21 @@ final class GuardTest {
         } finally {
             connection.disconnect();
         }
+    }
+
+    /** With a poller on each instance, discarding is what the application wants. */
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void handlerOfSpringIntegrationIsGuardedWithAWarning(CapturedOutput output) {
+        application.withUserConfiguration(MessageHandler.class).run(context -> {
+            MessageHandler handler = context.getBean(MessageHandler.class);
+            handler.handle("on the primary");
+            lose(context);
+            handler.handle("on a standby");
+
+            assertThat(done).containsExactly("on the primary");
+            assertThat(output).containsOnlyOnce("a standby discards the messages of the @PrimaryOnly method");
+        });
     }
 
     private static void lose(ApplicationContext context) {
@@ -331,9 +348,17 @@ final class GuardTest {
     }
 
     static class MessageHandler {
+        private final Done done;
+
+        MessageHandler(Done done) {
+            this.done = done;
+        }
+
         @ServiceActivator
         @PrimaryOnly
-        void handle(String message) {}
+        void handle(String message) {
+            done.steps().add(message);
+        }
     }
 
     static class EpochFromRequest {
