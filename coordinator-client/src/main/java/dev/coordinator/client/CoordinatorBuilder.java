@@ -59,8 +59,8 @@ public final class CoordinatorBuilder {
 
     /**
      * Sets the longest time that the client waits for a response before it tries another node. The range is 100 ms to 1
-     * h, and the default is 5 s. Choose at least 1 s for check-in intervals of 15 s or more, because a node lets such
-     * renewals wait up to 0.6 s for others.
+     * h, and the default is 5 s. A node lets a renewal wait for others for at most half of this time. Only nodes of
+     * 1.1.0 don't respect that: for them, choose at least 1 s.
      */
     public CoordinatorBuilder attemptTimeout(Duration timeout) {
         this.attemptTimeout = requireInRange("attemptTimeout", timeout, Duration.ofMillis(100));

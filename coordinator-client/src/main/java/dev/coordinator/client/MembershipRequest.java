@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ sealed interface MembershipRequest {
      * @param nonce 0 if there is none
      * @param supersedes earlier runs of the instance that are dead
      * @param endsWith the process with which the work of this run ends, if that is declared
+     * @param timeout how long the client waits for the response
      */
     record CheckInMessage(
             long seq,
@@ -24,12 +26,13 @@ sealed interface MembershipRequest {
             long nonce,
             List<Long> supersedes,
             Optional<CheckpointQueue.PendingWrite> write,
-            Optional<LinuxProcess> endsWith)
+            Optional<LinuxProcess> endsWith,
+            Duration timeout)
             implements MembershipRequest {
 
         CheckInMessage endingWith(LinuxProcess process) {
             return new CheckInMessage(
-                    seq, reportedState, leaseReport, handle, nonce, supersedes, write, Optional.of(process));
+                    seq, reportedState, leaseReport, handle, nonce, supersedes, write, Optional.of(process), timeout);
         }
     }
 

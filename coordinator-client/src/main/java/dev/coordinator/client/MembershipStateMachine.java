@@ -610,7 +610,8 @@ final class MembershipStateMachine {
         long validHandle = handleVersion == version ? handle : 0;
         SentRequest attempt =
                 inFlightRequests.begin(now, isLeave ? new LeaseReport.NotHolding() : leaseReport, validHandle, version);
-        checkInSchedule.requestSent(now, attemptTimeout(now));
+        Duration timeout = attemptTimeout(now);
+        checkInSchedule.requestSent(now, timeout);
         effects.add(new Effect.Send(
                 isLeave
                         ? new MembershipRequest.LeaveMessage(attempt.seq())
@@ -622,7 +623,8 @@ final class MembershipStateMachine {
                                 proof.nonce(),
                                 proof.supersedes(),
                                 writes.attachTo(attempt.seq()),
-                                Optional.empty())));
+                                Optional.empty(),
+                                timeout)));
     }
 
     private Duration attemptTimeout(LeaseTime now) {

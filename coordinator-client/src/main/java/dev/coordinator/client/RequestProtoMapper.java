@@ -25,6 +25,7 @@ final class RequestProtoMapper {
         if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
             throw new IllegalArgumentException("unknown request " + message);
         }
+        request.setTimeoutMs(Math.toIntExact(checkIn.timeout().toMillis()));
         boolean isRenewal = checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()

@@ -91,6 +91,14 @@ final class CheckpointsTest {
                 1,
                 new InstanceRun("billing", "a", 5),
                 new CheckInMessage(
-                        2, state, new LeaseReport.Holding(new Epoch(7)), 9, 0, List.of(), write, Optional.empty()));
+                        2,
+                        state,
+                        new LeaseReport.Holding(new Epoch(7)),
+                        9,
+                        0,
+                        List.of(),
+                        write,
+                        Optional.empty(),
+                        Duration.ofSeconds(5)));
     }
 }

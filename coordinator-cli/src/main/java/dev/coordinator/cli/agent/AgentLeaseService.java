@@ -33,8 +33,9 @@ final class AgentLeaseService extends LeaseServiceGrpc.LeaseServiceImplBase {
 
     @Override
     public void checkIn(CheckInRequest request, StreamObserver<CheckInResponse> observer) {
+        int timeoutMillis = CallerTimeout.millis();
         new UnaryCall<>(observer, SessionResponse::getCheckIn)
-                .start(onResponse -> compressor.send(request, onResponse));
+                .start(onResponse -> compressor.send(request, timeoutMillis, onResponse));
     }
 
     @Override

@@ -55,7 +55,7 @@ final class CallRouter extends HandlerRegistry {
         ServerCallHandler<Q, A> forwarding = handlerFor(own.getMethodDescriptor());
         ServerCallHandler<Q, A> routing = (call, headers) -> headers.containsKey(CallerHeaders.AUTHORIZATION)
                 ? forwarding.startCall(call, headers)
-                : own.getServerCallHandler().startCall(call, headers);
+                : CallerTimeout.startCall(call, headers, own.getServerCallHandler());
         return own.withServerCallHandler((call, headers) -> processWatches.interceptCall(call, headers, routing));
     }
 

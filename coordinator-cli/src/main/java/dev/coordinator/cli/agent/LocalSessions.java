@@ -112,7 +112,8 @@ final class LocalSessions implements SharedSession.SessionEventListener {
         private PendingRequest send(long id, SessionRequest request) {
             if (request.hasCheckIn()) {
                 InstanceRef ref = InstanceRef.of(request.getCheckIn());
-                return compressor.sendFull(request.getCheckIn(), response -> responded(id, ref, response));
+                return compressor.sendFull(
+                        request.getCheckIn(), request.getTimeoutMs(), response -> responded(id, ref, response));
             }
             InstanceRef ref = instanceOf(request);
             PendingRequest pending = new PendingRequest(request, response -> responded(id, ref, response));

@@ -46,30 +46,39 @@ final class RenewalCompressor {
         return Optional.ofNullable(byHandle.get(handle));
     }
 
-    /** Sends a check-in, as a renewal if possible. */
-    PendingRequest send(CheckInRequest request, Consumer<SessionResponse> onResponse) {
+    /**
+     * Sends a check-in, as a renewal if possible.
+     *
+     * @param timeoutMillis how long the caller waits for the response; 0: unknown
+     */
+    PendingRequest send(CheckInRequest request, int timeoutMillis, Consumer<SessionResponse> onResponse) {
         FullCheckIn known = byInstanceRef.get(InstanceRef.of(request));
         if (known == null
                 || known.handle == 0
                 || needsFullCheckIn(request)
                 || !withoutPerRequestFields(request).equals(known.request)) {
-            return sendFull(request, onResponse);
+            return sendFull(request, timeoutMillis, onResponse);
         }
-        return sendRenewal(request, known.handle, onResponse);
+        return sendRenewal(request, known.handle, timeoutMillis, onResponse);
     }
 
-    PendingRequest sendFull(CheckInRequest request, Consumer<SessionResponse> onResponse) {
+    PendingRequest sendFull(CheckInRequest request, int timeoutMillis, Consumer<SessionResponse> onResponse) {
         FullCheckIn full = new FullCheckIn(withoutPerRequestFields(request));
         remember(InstanceRef.of(request), full);
         return submit(new PendingRequest(
-                SessionRequest.newBuilder().setCheckIn(request).build(), response -> {
+                SessionRequest.newBuilder()
+                        .setCheckIn(request)
+                        .setTimeoutMs(timeoutMillis)
+                        .build(),
+                response -> {
                     recordHandle(InstanceRef.of(request), full, response);
                     onResponse.accept(response);
                 }));
     }
 
     /** Sends a renewal. If its handle is unknown, it was not applied, and the full check-in is sent. */
-    private PendingRequest sendRenewal(CheckInRequest request, long handle, Consumer<SessionResponse> onResponse) {
+    private PendingRequest sendRenewal(
+            CheckInRequest request, long handle, int timeoutMillis, Consumer<SessionResponse> onResponse) {
         Renewal.Builder renewal = Renewal.newBuilder()
                 .setHandle(handle)
                 .setSeq(request.getSeq())
@@ -78,9 +87,13 @@ final class RenewalCompressor {
             renewal.setHoldingEpoch(request.getHoldingEpoch());
         }
         return submit(new PendingRequest(
-                SessionRequest.newBuilder().setRenewal(renewal).build(), response -> {
+                SessionRequest.newBuilder()
+                        .setRenewal(renewal)
+                        .setTimeoutMs(timeoutMillis)
+                        .build(),
+                response -> {
                     if (response.getError().getCode() == Code.NOT_FOUND_VALUE) {
-                        sendFull(request, onResponse);
+                        sendFull(request, timeoutMillis, onResponse);
                     } else {
                         onResponse.accept(response);
                     }

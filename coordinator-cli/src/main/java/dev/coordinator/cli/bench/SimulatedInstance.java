@@ -14,6 +14,9 @@ import dev.coordinator.v1.SessionRequest;
  */
 final class SimulatedInstance {
 
+    /** That of the Java client, so that the node treats the renewals as it treats an application's. */
+    private static final int TIMEOUT_MILLIS = 5_000;
+
     private final String pool;
     private final String instance;
     private final long incarnation;
@@ -73,7 +76,7 @@ final class SimulatedInstance {
 
     /** Creates a request for a session: a short renewal once there is a handle. */
     SessionRequest request(long id) {
-        SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
+        SessionRequest.Builder request = SessionRequest.newBuilder().setId(id).setTimeoutMs(TIMEOUT_MILLIS);
         return handle == 0
                 ? request.setCheckIn(checkIn()).build()
                 : request.setRenewal(Renewal.newBuilder()

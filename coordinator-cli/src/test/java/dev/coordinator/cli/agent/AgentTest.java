@@ -30,6 +30,7 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.ProcessIdentity;
+import dev.coordinator.v1.Role;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.ManagedChannel;
@@ -244,6 +245,55 @@ final class AgentTest {
         assertThat(cluster.sessionRequests.get(1).getRenewal().hasHoldingEpoch())
                 .isTrue();
         assertThat(cluster.sessionRequests.get(2).getCheckIn().getPriority()).isEqualTo(4);
+    }
+
+    @Test
+    void theNodeLearnsTheTimeoutThatACallerStatesInItsSession() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster());
+        agent(cluster.node.address());
+        BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
+        var session = session(received);
+
+        session.onNext(
+                FakeCluster.firstCheckIn(1, "a").toBuilder().setTimeoutMs(300).build());
+        received.take();
+        for (int timeoutMillis : new int[] {5_000, 0}) {
+            SessionRequest.Builder renewal =
+                    SessionRequest.newBuilder().setId(2).setTimeoutMs(timeoutMillis);
+            renewal.getRenewalBuilder().setHandle(FakeCluster.HANDLE);
+            session.onNext(renewal.build());
+            received.take();
+        }
+
+        assertThat(cluster.sessionRequests)
+                .extracting(SessionRequest::getTimeoutMs)
+                .containsExactly(300, 5_000, 0);
+    }
+
+    @Test
+    void ofSingleCallsOnlyALongPollIsKnownToWait() throws Exception {
+        // The grant ends a long poll at once.
+        FakeCluster cluster =
+                opened(new FakeCluster((request, down) -> down.onNext(FakeCluster.standby(request).toBuilder()
+                        .mergeCheckIn(CheckInResponse.newBuilder()
+                                .setRole(Role.ROLE_PRIMARY)
+                                .build())
+                        .build())));
+        Agent agent = agent(cluster.node.address());
+        Metadata forged = new Metadata();
+        forged.put(Metadata.Key.of("coordinator-http-patience", Metadata.ASCII_STRING_MARSHALLER), "ROUTINE");
+
+        for (String query : List.of("?wait=5s", "?wait=5s", "?wait=4s", "")) {
+            post(agent, "/v1/pools/billing/instances/b:checkIn" + query);
+        }
+        lease().withDeadlineAfter(1, TimeUnit.MINUTES).checkIn(FakeCluster.checkIn("a", 1));
+        lease().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(forged))
+                .checkIn(FakeCluster.checkIn("a", 2));
+
+        assertThat(cluster.sessionRequests.get(1).hasRenewal()).isTrue();
+        assertThat(cluster.sessionRequests)
+                .extracting(SessionRequest::getTimeoutMs)
+                .containsExactly(3_000, 3_000, 0, 0, 0, 0);
     }
 
     @Test

@@ -89,7 +89,7 @@ final class CommandDispatcher {
                 }));
     }
 
-    /** Only the HTTP gateway knows of single calls that nobody waits for. */
+    /** A single call may wait only if it is a long poll over HTTP, whose client has offered to wait for seconds. */
     private static Urgency urgencyOfCall(CallOrigin origin, Command command) {
         if (!origin.byHttp() || origin.patience() == Patience.NONE) {
             return Urgency.NOW;

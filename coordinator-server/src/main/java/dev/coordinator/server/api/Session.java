@@ -22,6 +22,7 @@ import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Optional;
@@ -158,7 +159,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             requestFinished(id);
             sendError(id, invalid.status());
         } else if (validated instanceof Validated.Valid<? extends Command> valid) {
-            submit(id, valid.value(), services.tokenIssuer().tokenRequest(request));
+            Duration timeout = Duration.ofMillis(Integer.toUnsignedLong(request.getTimeoutMs()));
+            submit(id, valid.value(), timeout, services.tokenIssuer().tokenRequest(request));
         } else {
             throw new IllegalStateException("unknown result " + validated);
         }
@@ -188,7 +190,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         return urgency.isNow() || inFlight.size() <= MAX_IN_FLIGHT_FOR_ROUTINE ? urgency : Urgency.SOON;
     }
 
-    private void submit(long id, Command command, FencingTokenIssuer.TokenRequest requested) {
+    private void submit(long id, Command command, Duration timeout, FencingTokenIssuer.TokenRequest requested) {
         if (command instanceof Command.CheckIn checkIn && !instances.reserve(instanceOf(checkIn))) {
             requestFinished(id);
             services.meter().reached(LimitKind.SESSION_INSTANCES);
@@ -197,7 +199,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         }
         Urgency urgency = isNextPatient ? Urgency.SOON : urgencyOf(command);
         isNextPatient = false;
-        services.commands().submit(caller, command, urgency, new CommandCallback() {
+        services.commands().submit(caller, command, urgency.withinTimeout(timeout), new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 services.tokenIssuer()

@@ -32,6 +32,24 @@ public record Urgency(Duration period, Optional<PoolName> pool) {
         return new Urgency(ROUTINE_PERIOD, Optional.of(pool));
     }
 
+    /**
+     * Shortens the wait to what a client accepts: half of its timeout, which leaves the other half for the commit and
+     * the network.
+     *
+     * @param timeout zero: the client hasn't stated it, and is only known to accept {@link #SOON}
+     */
+    public Urgency withinTimeout(Duration timeout) {
+        Duration accepted = timeout.isZero() ? SOON.longestWait() : timeout.dividedBy(2);
+        if (longestWait().compareTo(accepted) <= 0) {
+            return this;
+        }
+        return SOON.longestWait().compareTo(accepted) <= 0 ? SOON : NOW;
+    }
+
+    private Duration longestWait() {
+        return isNow() ? Duration.ZERO : period.plus(SOON.period());
+    }
+
     /** Whether the command must not wait. */
     public boolean isNow() {
         return period.isZero();

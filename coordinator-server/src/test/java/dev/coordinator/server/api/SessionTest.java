@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SessionTest {
 
@@ -68,6 +70,20 @@ final class SessionTest {
         assertThat(renewed.getPrimary().getConfirmed()).isTrue();
     }
 
+    /** -1 is the highest unsigned value. A follower and the leader add 100 ms to the period. */
+    @ParameterizedTest(name = "a timeout of {0} ms allows a period of {1} ms")
+    @CsvSource({"0, 100", "1, 0", "399, 0", "400, 100", "1199, 100", "1200, 500", "5000, 500", "-1, 500"})
+    void renewalWaitsOnlyAsLongAsItsClientIsKnownToAccept(int timeoutMillis, long periodMillis) {
+        Client client = new Client();
+        CheckInResponse granted = client.checkIn(1, checkIn("orders", "a", 11, 1));
+        node.log.time.advance(Duration.ofMillis(granted.getNextCheckInMs()));
+
+        client.renew(2, granted.getHandle(), 2, granted.getEpoch(), timeoutMillis);
+
+        assertThat(client.response(2).hasCheckIn()).isTrue();
+        assertThat(node.log.lastUrgency.period()).hasMillis(periodMillis);
+    }
+
     @Test
     void busySessionDoesNotFillUpWithRoutineRenewals() {
         Client client = new Client();
@@ -77,12 +93,12 @@ final class SessionTest {
 
         int limit = Session.MAX_IN_FLIGHT_FOR_ROUTINE;
         for (int id = 2; id < 2 + limit; id++) {
-            client.renew(id, granted.getHandle(), id, granted.getEpoch());
+            client.renew(id, granted.getHandle(), id, granted.getEpoch(), 5_000);
         }
         await("the renewals").until(() -> node.log.heldBack() == limit);
         assertThat(node.log.lastUrgency).isEqualTo(Urgency.routine(new PoolName("orders")));
 
-        client.renew(2 + limit, granted.getHandle(), 2 + limit, granted.getEpoch());
+        client.renew(2 + limit, granted.getHandle(), 2 + limit, granted.getEpoch(), 5_000);
         await("one more").until(() -> node.log.heldBack() == limit + 1);
         assertThat(node.log.lastUrgency).isEqualTo(Urgency.SOON);
     }
@@ -366,8 +382,13 @@ final class SessionTest {
         }
 
         void renew(long id, long handle, long seq, long epoch) {
+            renew(id, handle, seq, epoch, 0);
+        }
+
+        void renew(long id, long handle, long seq, long epoch, int timeoutMillis) {
             up.onNext(SessionRequest.newBuilder()
                     .setId(id)
+                    .setTimeoutMs(timeoutMillis)
                     .setRenewal(
                             Renewal.newBuilder().setHandle(handle).setSeq(seq).setHoldingEpoch(epoch))
                     .build());
