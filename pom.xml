@@ -61,6 +61,12 @@
     <!-- gRPC and Protocol Buffers. JRaft and gRPC both use Protocol Buffers 3.25. -->
     <protobuf.version>3.25.9</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
+    <!-- coordinator-client and coordinator-proto bring these into applications, and are built and tested with them. This
+         gRPC is the last that runs with both Netty 4.1 and 4.2: see docs/decisions/0032-grpc-client.md. -->
+    <client.grpc.version>1.82.4</client.grpc.version>
+    <client.netty.version>4.1.141.Final</client.netty.version>
+    <!-- Generated code must not be newer than its gRPC. The generator isn't published for every patch. -->
+    <protoc-gen-grpc-java.version>1.82.2</protoc-gen-grpc-java.version>
     <google-common-protos.version>2.64.1</google-common-protos.version>
 
     <slf4j.version>2.0.20</slf4j.version>
@@ -112,7 +118,8 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
+    <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
@@ -1063,6 +1070,7 @@
     </profile>
 
     <!-- Other spellings of the long runs: -DskipTests -Pfaults is -Plong -Drun=faults. -->
+    <profile><id>applications</id><properties><run>applications</run><long.skip>false</long.skip></properties></profile>
     <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip></properties></profile>
     <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip></properties></profile>
     <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip></properties></profile>

@@ -15,10 +15,29 @@
   <description>Java client: tells an application whether it is primary.</description>
 
   <properties>
+    <netty.version>${client.netty.version}</netty.version>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <test.forks>2</test.forks>
   </properties>
+
+  <!-- The versions for applications: see client.grpc.version in the parent. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${client.grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>

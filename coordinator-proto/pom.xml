@@ -19,6 +19,24 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
+  <!-- The versions for applications: see client.grpc.version in the parent. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${client.grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -27,6 +45,11 @@
     <dependency>
       <groupId>com.google.api.grpc</groupId>
       <artifactId>proto-google-common-protos</artifactId>
+    </dependency>
+    <!-- Listed, so that an application gets this version, and not the older one that the other modules need. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -94,7 +117,7 @@
                 <binaryMavenPlugin>
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
-                  <version>${grpc.version}</version>
+                  <version>${protoc-gen-grpc-java.version}</version>
                   <options>@generated=omit</options>
                 </binaryMavenPlugin>
               </binaryMavenPlugins>

@@ -71,10 +71,13 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Connects with the default settings: plaintext, no token. Returns at once; the client connects in the background.
+     * Connects with the default settings: plaintext, no token. Doesn't wait for a node; the client connects in the
+     * background.
      *
      * @param endpoints {@code host:port} of each node, in any form that {@link Endpoint#parseAll} accepts
      * @throws IllegalArgumentException if an endpoint is malformed
+     * @throws IllegalStateException if the versions of gRPC, Netty and Protocol Buffers on the class path don't work
+     *     together
      */
     public static Coordinator connect(String... endpoints) {
         return to(Endpoint.parseAll(endpoints)).connect();

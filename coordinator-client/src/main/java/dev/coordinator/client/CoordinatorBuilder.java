@@ -112,9 +112,16 @@ public final class CoordinatorBuilder {
     }
 
     /**
-     * Creates the client and returns at once, even if no node can be reached: the client connects in the background.
+     * Creates the client. It doesn't wait for a node, even if none can be reached: the client connects in the
+     * background.
+     *
+     * @throws IllegalStateException if the versions of gRPC, Netty and Protocol Buffers on the class path don't work
+     *     together
      */
     public Coordinator connect() {
+        if (network.isEmpty()) {
+            TransportCheck.require(endpoints, credentials);
+        }
         return new Coordinator(this, new ClientEventLoop(time), new SecureRandom());
     }
 

@@ -17,6 +17,7 @@ import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -70,17 +71,12 @@ public final class GrpcChannels {
             return builder.build();
         }
         // The threads that channels share support only TCP.
-        EventLoopGroup thread = startUnixThread();
+        EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true));
         ManagedChannel channel = builder.eventLoopGroup(thread).build();
         onShutdown(channel, () -> {
             var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         });
         return channel;
-    }
-
-    @SuppressWarnings("deprecation") // An application may manage Netty at 4.1, which lacks the replacement.
-    private static EventLoopGroup startUnixThread() {
-        return new io.netty.channel.nio.NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true));
     }
 
     private static void onShutdown(ManagedChannel channel, Runnable then) {

@@ -1,0 +1,88 @@
+package dev.coordinator.client;
+
+import com.google.common.base.Throwables;
+import dev.coordinator.client.internal.GrpcChannels;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Check that the versions of gRPC, Netty and Protocol Buffers on the class path work together.
+ *
+ * <p>An application chooses these versions, and Java links a class only when it is first used. Without this check, a
+ * wrong version would fail on a background thread, and the application would run without ever becoming primary. So the
+ * check begins a real call, to an address that can't be connected to. It sends nothing and looks up no name.
+ */
+final class TransportCheck {
+
+    private static final int TIMEOUT_SECONDS = 10;
+
+    private TransportCheck() {}
+
+    /** @throws IllegalStateException if the libraries don't work together */
+    static void require(List<Endpoint> endpoints, ChannelCredentials credentials) {
+        try {
+            // One of each kind, because TCP and Unix domain sockets use different classes. Neither connects yet.
+            for (Class<? extends Endpoint> kind : List.of(TcpEndpoint.class, UnixEndpoint.class)) {
+                endpoints.stream()
+                        .filter(kind::isInstance)
+                        .findFirst()
+                        .ifPresent(endpoint -> GrpcChannels.openForCheckIns(endpoint, credentials, Optional.empty())
+                                .shutdownNow());
+            }
+            beginCall(credentials);
+        } catch (LinkageError | ServiceConfigurationError | RuntimeException failed) {
+            if (isCausedByLibraries(failed)) {
+                throw unusable(failed);
+            }
+            // The call always fails. Another problem, such as a lack of file descriptors, may pass.
+        }
+    }
+
+    private static void beginCall(ChannelCredentials credentials) {
+        EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-check", true));
+        try {
+            ManagedChannel channel = NettyChannelBuilder.forAddress(
+                            InetSocketAddress.createUnresolved("localhost", 1), credentials)
+                    .channelType(NioSocketChannel.class, InetSocketAddress.class)
+                    .eventLoopGroup(thread)
+                    .directExecutor()
+                    .disableRetry()
+                    .build();
+            try {
+                var unused = LeaseServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .checkIn(CheckInRequest.getDefaultInstance());
+            } finally {
+                channel.shutdownNow();
+            }
+        } finally {
+            var unused = thread.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static boolean isCausedByLibraries(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof LinkageError || cause instanceof ServiceConfigurationError);
+    }
+
+    private static IllegalStateException unusable(Throwable failure) {
+        return new IllegalStateException(
+                "the Coordinator client can't load its transport, because a library is missing or its version doesn't fit"
+                        + " the others: " + Throwables.getRootCause(failure) + ". Import io.grpc:grpc-bom to give all"
+                        + " modules of gRPC one version; 1.83 or later needs Netty 4.2. Or depend on"
+                        + " coordinator-client-shaded, which contains its libraries",
+                failure);
+    }
+}
