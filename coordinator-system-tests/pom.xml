@@ -56,6 +56,33 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that they are built first: the tests of applications use their jars. -->
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-test</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -1,0 +1,108 @@
+package dev.coordinator.system.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** Process of an application, which prints {@code primary} when it has become that. */
+public final class Application implements AutoCloseable {
+
+    /** Source of an application. */
+    public enum Source {
+        CLIENT("coordinator-system-tests/src/test/applications/ClientApplication.java", "ClientApplication"),
+        KIT("coordinator-system-tests/src/test/applications/KitApplication.java", "KitApplication"),
+        SPRING(".ci/applications/spring/Application.java", "application.Application");
+
+        private final String file;
+        private final String mainClass;
+
+        Source(String file, String mainClass) {
+            this.file = file;
+            this.mainClass = mainClass;
+        }
+    }
+
+    private final Process process;
+    private final Path output;
+
+    private Application(Process process, Path output) {
+        this.process = process;
+        this.output = output;
+    }
+
+    /** Compiles the source with one class path, and starts it with another. Its files go into a new folder in {@code parent}. */
+    public static Application start(
+            Source source, List<Path> compiledWith, List<Path> runWith, Path parent, List<String> arguments)
+            throws IOException {
+        Path folder = Files.createTempDirectory(parent, "application");
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        messages,
+                        messages,
+                        "-proc:none",
+                        "-classpath",
+                        text(compiledWith.stream()),
+                        "-d",
+                        folder.toString(),
+                        BuildFiles.ROOT.resolve(source.file).toString());
+        assertThat(status)
+                .as("status of the compiler: %s", messages.toString(UTF_8))
+                .isZero();
+
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-classpath",
+                text(Stream.concat(Stream.of(folder), runWith.stream())),
+                source.mainClass));
+        command.addAll(arguments);
+        Path output = folder.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        return new Application(builder.start(), output);
+    }
+
+    private static String text(Stream<Path> classPath) {
+        return classPath.map(Path::toString).collect(joining(File.pathSeparator));
+    }
+
+    /** Also fails if a class couldn't be linked on the way. */
+    public void awaitPrimary() throws IOException {
+        await("a primary, or a failure").until(() -> !process.isAlive() || isPrimary() || output().contains("Error"));
+        assertThat(output()).containsPattern("(?m)^primary").doesNotContain("Error");
+    }
+
+    private boolean isPrimary() throws IOException {
+        return output().lines().anyMatch(line -> line.startsWith("primary"));
+    }
+
+    int awaitExitStatus() {
+        await("the end of the application").until(() -> !process.isAlive());
+        return process.exitValue();
+    }
+
+    String output() throws IOException {
+        return new String(Files.readAllBytes(output), UTF_8);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

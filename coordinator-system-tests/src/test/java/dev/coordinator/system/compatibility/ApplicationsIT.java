@@ -1,0 +1,36 @@
+package dev.coordinator.system.compatibility;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The most common cases of {@link ApplicationsRun}. */
+final class ApplicationsIT {
+
+    private static final Project UNMANAGED = new Project(Library.CLIENT, Versions.UNMANAGED);
+    private static final Project BOOT_3 = new Project(Library.CLIENT, Versions.SPRING_BOOT_3);
+    private static final Project BOOT_4 = new Project(Library.CLIENT, Versions.SPRING_BOOT_4);
+    private static final Project OWN_GRPC = new Project(Library.CLIENT, Versions.OWN_GRPC_1_86_SERVICES);
+    private static final Project CONFLICTING = new Project(Library.CLIENT, Versions.CONFLICTING);
+    private static final Project STARTER = new Project(Library.STARTER, Versions.SPRING_BOOT_3);
+    private static final Project KIT = new Project(Library.TEST_KIT, Versions.SPRING_BOOT_3);
+
+    @TestFactory
+    Stream<DynamicTest> applicationsOfEarlierReleasesKeepWorking(@TempDir Path folder) throws Exception {
+        ApplicationCases tests =
+                new ApplicationCases(folder, List.of(UNMANAGED, BOOT_3, BOOT_4, OWN_GRPC, CONFLICTING, STARTER, KIT));
+        return Stream.of(
+                        tests.withPresentLibrary(Release.V0_1_0, UNMANAGED),
+                        tests.withPresentLibrary(Release.V1_0_0, BOOT_3),
+                        tests.withPresentLibrary(Release.V1_1_0, BOOT_4),
+                        tests.withPresentLibrary(Release.V1_1_0, OWN_GRPC),
+                        tests.withPresentLibrary(Release.V0_2_0, STARTER),
+                        tests.withPresentLibrary(Release.V1_0_0, KIT),
+                        tests.withReleasedClient(Release.V0_1_0, UNMANAGED),
+                        tests.failsWhenBuilt(CONFLICTING))
+                .onClose(tests::close);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.coordinator.system.compatibility;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Applications that are compiled against each release run with the present libraries and nodes, with all {@link
+ * Versions}. The plain client of each release runs against the present nodes.
+ */
+@Tag("applications")
+final class ApplicationsRun {
+
+    private static final Project CONFLICTING = new Project(Library.CLIENT, Versions.CONFLICTING);
+
+    @TestFactory
+    Stream<DynamicTest> applicationsOfEarlierReleasesKeepWorking(@TempDir Path folder) throws Exception {
+        List<Project> projects = projects();
+        ApplicationCases tests = new ApplicationCases(folder, projects);
+        List<DynamicTest> all = new ArrayList<>(List.of(tests.failsWhenBuilt(CONFLICTING)));
+        for (Release release : Release.values()) {
+            for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
+                all.add(tests.withReleasedClient(release, new Project(Library.CLIENT, versions)));
+            }
+            projects.stream()
+                    .filter(project -> release.has(project.library()) && !project.equals(CONFLICTING))
+                    .forEach(project -> all.add(tests.withPresentLibrary(release, project)));
+        }
+        return all.stream().onClose(tests::close);
+    }
+
+    /** The other libraries contain gRPC and Netty under other names, so a few versions are enough for them. */
+    private static List<Project> projects() {
+        List<Project> projects = new ArrayList<>();
+        Stream.of(Versions.values()).forEach(versions -> projects.add(new Project(Library.CLIENT, versions)));
+        for (Versions boot : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4_0, Versions.SPRING_BOOT_4)) {
+            projects.add(new Project(Library.STARTER, boot));
+        }
+        for (Versions versions : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4, Versions.CONFLICTING)) {
+            projects.add(new Project(Library.SHADED_CLIENT, versions));
+            projects.add(new Project(Library.TEST_KIT, versions));
+        }
+        return projects;
+    }
+}
