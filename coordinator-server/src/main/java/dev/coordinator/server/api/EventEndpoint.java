@@ -59,8 +59,8 @@ final class EventEndpoint extends EventServiceGrpc.EventServiceImplBase {
         }
 
         @Override
-        List<HistoryView> page(LeaseStateMachine machine, Optional<PoolName> after, List<EventSearch> searches) {
-            return machine.histories(after, PAGE);
+        ScannedPage<HistoryView> page(LeaseStateMachine machine, Optional<PoolName> after, List<EventSearch> searches) {
+            return pageOf(machine.histories(after, PAGE));
         }
 
         @Override

@@ -49,6 +49,7 @@ import java.util.function.Predicate;
 final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
 
     private final StateReader reader;
+    private final JobCountScanner counter;
     private final QueryExecutor queries;
     private final CommandDispatcher commands;
     private final CallExecutors executors;
@@ -57,6 +58,7 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
     JobEndpoint(
             StateReader reader, QueryExecutor queries, CommandDispatcher commands, CallExecutors executors, Time time) {
         this.reader = reader;
+        this.counter = new JobCountScanner(reader, time);
         this.queries = queries;
         this.commands = commands;
         this.executors = executors;
@@ -131,23 +133,12 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
     @Override
     public void countJobs(CountJobsRequest request, StreamObserver<CountJobsResponse> observer) {
         Responder<CountJobsResponse> responder = Responder.to(observer, executors);
-        Caller caller = Caller.current();
         CountJobsResponse.Builder counts = CountJobsResponse.newBuilder();
-        Predicate<PoolView> visitor = pool -> {
-            readable(caller, pool).forEach(status -> count(status, counts));
-            return true;
-        };
-        Runnable send = () -> responder.buildAndSend(counts::build);
-        new JobScan(reader, "", visitor, send, failure -> responder.fail(queries.toError(failure)))
-                .after(Optional.empty());
-    }
-
-    private static void count(JobStatus status, CountJobsResponse.Builder counts) {
-        counts.setJobs(counts.getJobs() + 1)
-                .setFailed(counts.getFailed() + (status.hasFailed() ? 1 : 0))
-                .setWithFindings(counts.getWithFindings() + (status.troubles().isEmpty() ? 0 : 1))
-                .setPaused(counts.getPaused() + (status.job().getPaused() ? 1 : 0))
-                .setRunning(counts.getRunning() + (isRunning(status) ? 1 : 0));
+        counter.scan(
+                Caller.current(),
+                counts,
+                () -> responder.buildAndSend(counts::build),
+                failure -> responder.fail(queries.toError(failure)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolJobs.JobPoolsPage;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
@@ -11,7 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * One pass over the pools that have jobs, in order of name. The state is locked for one page at a time, and a pool
- * without jobs costs only a look at its labels.
+ * without jobs costs only a look at its labels. It serves a page of the list of jobs, and the metrics. Requests that count all
+ * jobs share the passes of {@link JobCountScanner}.
  *
  * @param prefix of the names of the pools
  * @param visitor returns whether the pass continues
@@ -30,7 +32,11 @@ public record JobScan(
 
     /** Visits the pools after this one. */
     public void after(Optional<PoolName> last) {
-        reader.readStale(machine -> machine.listWithJobs(prefix, last, EXAMINED_PER_PAGE, FOUND_PER_PAGE), this);
+        reader.readStale(machine -> page(machine, prefix, last), this);
+    }
+
+    static JobPoolsPage page(LeaseStateMachine machine, String prefix, Optional<PoolName> after) {
+        return machine.listWithJobs(prefix, after, EXAMINED_PER_PAGE, FOUND_PER_PAGE);
     }
 
     @Override

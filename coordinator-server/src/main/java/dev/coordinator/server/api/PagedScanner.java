@@ -40,12 +40,25 @@ abstract class PagedScanner<V, P> {
         this.reader = reader;
     }
 
-    /** Reads the next pools in order of name; none after the last. Check-ins wait meanwhile, so it must be quick. */
-    abstract List<P> page(LeaseStateMachine machine, Optional<PoolName> after, List<V> visitors);
+    /**
+     * What was read of some consecutive pools. A scanner that skips pools may have found none of them.
+     *
+     * @param continueAfter the last pool that was examined; empty if no more follow
+     */
+    record ScannedPage<P>(List<P> pools, Optional<PoolName> continueAfter) {}
+
+    /** Reads the next pools in order of name. Check-ins wait meanwhile, so it must be quick. */
+    abstract ScannedPage<P> page(LeaseStateMachine machine, Optional<PoolName> after, List<V> visitors);
 
     abstract PoolName nameOf(P pool);
 
     abstract void visit(V visitor, P pool);
+
+    /** Returns the page of a scanner that skips no pool. An empty one is the last. */
+    final ScannedPage<P> pageOf(List<P> pools) {
+        return new ScannedPage<>(
+                pools, pools.isEmpty() ? Optional.empty() : Optional.of(nameOf(pools.get(pools.size() - 1))));
+    }
 
     private record Request<V>(Caller caller, V visitor, Runnable done, Consumer<CommandFailure> failed) {}
 
@@ -84,7 +97,7 @@ abstract class PagedScanner<V, P> {
         }
     }
 
-    private final class Pass implements StateReader.ReadCallback<List<P>> {
+    private final class Pass implements StateReader.ReadCallback<ScannedPage<P>> {
 
         private final List<Request<V>> requests;
         private final List<V> visitors;
@@ -100,19 +113,19 @@ abstract class PagedScanner<V, P> {
         }
 
         @Override
-        public void succeeded(long logIndex, List<P> page) {
-            if (page.isEmpty()) {
-                end(request -> request.done().run());
-                return;
-            }
+        public void succeeded(long logIndex, ScannedPage<P> page) {
             try {
-                requests.forEach(request -> visitAll(request, page));
+                requests.forEach(request -> visitAll(request, page.pools()));
             } catch (RuntimeException broken) {
                 LOG.error("event=query-failed", broken);
                 failed(CommandFailure.OVERLOADED);
                 return;
             }
-            read(Optional.of(nameOf(page.get(page.size() - 1))));
+            if (page.continueAfter().isPresent()) {
+                read(page.continueAfter());
+            } else {
+                end(request -> request.done().run());
+            }
         }
 
         private void visitAll(Request<V> request, List<P> page) {

@@ -39,7 +39,7 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
     }
 
     @Override
-    List<ScannedPool> page(LeaseStateMachine machine, Optional<PoolName> after, List<PoolVisitor> visitors) {
+    ScannedPage<ScannedPool> page(LeaseStateMachine machine, Optional<PoolName> after, List<PoolVisitor> visitors) {
         boolean withInstances = visitors.stream().anyMatch(PoolVisitor::needsInstances);
         List<ScannedPool> page = new ArrayList<>();
         int room = INSTANCES_PER_PAGE;
@@ -51,7 +51,7 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
                 break;
             }
         }
-        return page;
+        return pageOf(page);
     }
 
     @Override

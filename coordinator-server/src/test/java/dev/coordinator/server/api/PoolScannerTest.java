@@ -6,6 +6,7 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.CountJobsResponse;
 import dev.coordinator.v1.ListHostsRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,6 +44,19 @@ final class PoolScannerTest implements StateReader {
         assertThat(time.advanceToNextTimer()).as("pause after the pass").hasSeconds(1);
         reads.remove().run();
         assertThat(done).hasValue(1 + PoolScanner.MAX_WAITING_OF_A_SENDER);
+    }
+
+    @Test
+    void countsOfJobsHaveTheSameLimit() {
+        JobCountScanner scanner = new JobCountScanner(this, time);
+        List<CommandFailure> failures = new CopyOnWriteArrayList<>();
+
+        for (int request = 0; request < PagedScanner.MAX_WAITING_OF_A_SENDER + 2; request++) {
+            scanner.scan(Caller.current(), CountJobsResponse.newBuilder(), () -> {}, failures::add);
+        }
+
+        assertThat(failures).containsExactly(CommandFailure.OVERLOADED);
+        assertThat(reads).hasSize(1);
     }
 
     @Override
