@@ -119,6 +119,10 @@
                   <shadedPattern>${shaded}.v1</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>dev.coordinator.job</pattern>
+                  <shadedPattern>${shaded}.job</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.netty</pattern>
                   <shadedPattern>${shaded}.io.netty</shadedPattern>
                 </relocation>

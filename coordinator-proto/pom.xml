@@ -12,7 +12,7 @@
 
   <artifactId>coordinator-proto</artifactId>
   <name>Coordinator: wire</name>
-  <description>Protocol buffers of the public API and of the private log format.</description>
+  <description>Protocol buffers of the public API and of the private log format, and the format of jobs.</description>
 
   <properties>
     <maven.source.skip>false</maven.source.skip>
@@ -58,6 +58,17 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <!-- This and the next are only for the format of jobs. The client and the server declare them themselves. -->
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

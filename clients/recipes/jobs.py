@@ -11,6 +11,7 @@ from coordinator import CheckpointError, Lease, Member
 
 Record = Dict[str, Any]
 CATCH_UP = 86400  # how late a run may start, in seconds
+MAX_TIME = 253402300799  # the end of the year 9999
 
 
 def run_if_due(lease: Lease, name: str, period: int, work: Callable[[int], None], now: int) -> None:
@@ -19,6 +20,8 @@ def run_if_due(lease: Lease, name: str, period: int, work: Callable[[int], None]
     latest = now - now % period
     stored = parse(lease.checkpoints.values.get(key))
     record = {"next": latest + period, "used": [], **stored}
+    for field in ("runs", "failed", "failedAt"):  # another client's history would only take the room of checkpoints
+        record.pop(field, None)
     writer = record.get("epoch", lease.epoch)
     restored = writer != lease.epoch and (lease.checkpoints.may_be_old or lease.epoch - writer > 2**32)
 
@@ -68,11 +71,18 @@ def parse(text: Optional[str]) -> Record:
         return {}
     try:
         record: Record = json.loads(text)
-        numbers = [record["next"], *(end for first, last in record.get("used", []) for end in (first, last))]
-        optional = ("epoch", "failures", "missed", "missedAt", "interrupted", "interruptedAt")
-        numbers += [record.get(field, 0) for field in optional]
-        numbers += [record["due"]] if "result" in record else []
-        if all(isinstance(number, int) for number in numbers):
+        times = [record["next"], *(record.get(field, 0) for field in ("due", "missedAt", "interruptedAt"))]
+        used, result = record.get("used", []), record.get("result", "none")
+        times += [end for ends in used for end in ends]
+        counts = [record.get(field, 0) for field in ("epoch", "repeats", "failures", "missed", "interrupted")]
+        if (
+            isinstance(used, list)
+            and all(type(second) is int and 0 <= second <= MAX_TIME for second in times)
+            and all(type(count) is int and 0 <= count <= 2**53 for count in counts)
+            and all(first <= last for first, last in used)
+            and all(earlier[1] < later[0] for earlier, later in zip(used, used[1:]))
+            and (result == "none" or (result in ("running", "ok", "failed", "interrupted") and "due" in record))
+        ):
             return record
     except (ValueError, TypeError, KeyError):
         pass

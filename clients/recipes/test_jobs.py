@@ -1,11 +1,12 @@
 """Decisions of jobs.py, with the checkpoints of a member without a cluster."""
 import json
 import unittest
+from pathlib import Path
 from typing import Any, List
 from unittest import mock
 
 from coordinator import Member
-from jobs import run_if_due
+from jobs import parse, run_if_due
 
 START = 1_800_000_000
 YEAR = 365 * 86400
@@ -81,6 +82,21 @@ class JobsTest(unittest.TestCase):
         for minute, text in enumerate(["x", "[]", '{"next":"1"}', '{"next":1,"used":[1]}', '{"next":1,"result":"running"}']):
             self.lease.write_checkpoints({"job/report": text})
             self.assertEqual(self.at(60 * minute + 1, 60 * minute + 60)[minute:], [60 * minute + 60])
+
+    def test_records_are_read_as_by_nodes_and_the_java_client(self) -> None:
+        vectors = json.loads((Path(__file__).parents[1] / "conformance" / "job-records.json").read_text())
+        self.assertTrue(vectors)
+        for vector in vectors:
+            with self.subTest(vector["name"]):
+                expected, record = vector["record"] or {}, parse(vector["text"])
+                self.assertEqual(bool(record), bool(expected))
+                self.assertEqual({field: record.get(field, []) for field in expected}, expected)
+
+    def test_history_of_another_client_makes_room_for_checkpoints(self) -> None:
+        runs = [[START, START, "host-" + "x" * 40, 0, "ok", 1000]] * 10
+        self.lease.write_checkpoints({"job/report": json.dumps({"next": START + 60, "runs": runs})})
+        run_if_due(self.lease, "report", 60, lambda _: self.lease.write_checkpoints({"cursor": "x" * 3900}), START + 60)
+        self.assertEqual(self.field("result"), "ok")
 
 
 if __name__ == "__main__":

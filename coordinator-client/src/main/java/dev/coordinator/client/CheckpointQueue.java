@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import dev.coordinator.client.CheckpointException.Reason;
 import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.job.internal.SpareRoom;
 import dev.coordinator.v1.CheckInResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,6 +16,9 @@ import java.util.function.Consumer;
  *
  * <p>Every check-in carries the first write until its result is known, and only then the next one. Each check-in has a
  * higher sequence number, so a late attempt never overwrites a later write.
+ *
+ * <p>A write that is too large only because the records of jobs list their past runs is sent again, together with shorter
+ * records. That overwrites no newer record: all earlier writes have ended, and the rejection brings an operator's changes.
  */
 final class CheckpointQueue {
 
@@ -28,6 +32,8 @@ final class CheckpointQueue {
     private long latestSeq;
     /** A check-in was rejected with its write. The lease is renewed before the next write can cause that again. */
     private boolean renewsFirst;
+    /** The first write together with the shorter records that make room for it. */
+    private Optional<PendingWrite> amended = Optional.empty();
 
     /** @param result completed by the receiver of {@link Effect.WriteEnded} */
     record PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {}
@@ -60,22 +66,42 @@ final class CheckpointQueue {
         }
         firstSeq = firstSeq == 0 ? seq : firstSeq;
         latestSeq = seq;
-        return Optional.of(writes.element());
+        return Optional.of(firstAsSent());
+    }
+
+    private PendingWrite firstAsSent() {
+        return amended.orElseGet(writes::element);
     }
 
     boolean isCarriedBy(long seq) {
         return firstSeq != 0 && seq >= firstSeq;
     }
 
-    void responseReceived(CheckInResponse response) {
+    /** Ends or amends the first write. {@code stored} are the checkpoints of the pool, as known with this response. */
+    void responseReceived(CheckInResponse response, Checkpoints stored) {
         renewsFirst = false;
         if (isCarriedBy(response.getSeq())) {
             Optional<CheckpointException> failure = failure(response);
             // After a rejection, a later attempt that is under way may still succeed.
-            if (failure.isEmpty() || response.getSeq() == latestSeq) {
+            if (failure.isEmpty() || (response.getSeq() == latestSeq && !makeRoom(failure.get(), stored))) {
                 endFirst(failure);
             }
         }
+    }
+
+    /** Returns whether the first write is sent again, with shorter records of jobs. */
+    private boolean makeRoom(CheckpointException failure, Checkpoints stored) {
+        if (failure.reason() != Reason.TOO_LARGE) {
+            return false;
+        }
+        PendingWrite write = writes.element();
+        Map<String, String> values = SpareRoom.reclaim(stored.values(), write.values());
+        if (values.equals(write.values()) || values.equals(firstAsSent().values())) {
+            return false;
+        }
+        amended = Optional.of(new PendingWrite(write.epoch(), values, write.result()));
+        firstSeq = 0;
+        return true;
     }
 
     /**
@@ -145,6 +171,7 @@ final class CheckpointQueue {
 
     private void endFirst(Optional<CheckpointException> failure) {
         firstSeq = 0;
+        amended = Optional.empty();
         effects.accept(new Effect.WriteEnded(writes.remove(), failure));
     }
 }

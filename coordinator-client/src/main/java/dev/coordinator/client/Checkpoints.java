@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.coordinator.client.CheckpointException.Reason;
+import dev.coordinator.job.internal.SpareRoom;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ public record Checkpoints(Map<String, String> values, boolean mayBeOld) {
     public Checkpoints with(Map<String, String> changes) {
         requireAtMost(2 * MAX_NAMES, changes.size(), "names in one write");
         Map<String, String> changed = new TreeMap<>(values);
-        changes.forEach((name, value) -> {
+        SpareRoom.reclaim(values, changes).forEach((name, value) -> {
             if (!NAME.matcher(name).matches()) {
                 throw new CheckpointException(
                         Reason.INVALID,

@@ -354,7 +354,6 @@ final class MembershipStateMachine {
 
     private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
         storeResponse(attempt, response);
-        writes.responseReceived(response);
         if (inFlightRequests.isLatest(attempt.seq())) {
             checkInSchedule.responseReceived(now, ResponseValidator.checkInDelay(response));
         }
@@ -362,6 +361,7 @@ final class MembershipStateMachine {
                 && (response.getEpoch() == checkpoints.epoch() || response.hasCheckpointWrite())) {
             checkpoints = EpochCheckpoints.of(checkpoints.epoch(), response);
         }
+        writes.responseReceived(response, checkpoints.known());
         switch (response.getRole()) {
             case ROLE_PRIMARY, ROLE_DRAINING -> applyPrimary(now, attempt, response);
             case ROLE_STANDBY, ROLE_UNELECTABLE -> applyStandby(now, attempt);

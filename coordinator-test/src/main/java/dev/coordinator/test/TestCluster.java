@@ -1,5 +1,7 @@
 package dev.coordinator.test;
 
+import dev.coordinator.client.CheckpointException;
+import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -164,7 +167,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     public void setCheckpoints(String pool, Map<String, String> values) {
         requireNodes();
         Command update =
-                new Command.UpdateCheckpoints(new PoolName(pool), new TreeMap<>(values), false, Requester.NONE);
+                new Command.UpdateCheckpoints(new PoolName(pool), withRoom(pool, values), false, Requester.NONE);
         CommandResult result = node.decide(update);
         if (result instanceof CommandResult.Rejected rejected && rejected.reason() == RejectionReason.UNKNOWN_POOL) {
             node.decide(new Command.SetPoolSettings(new PoolName(pool), KEEPS_POOL, Requester.NONE));
@@ -172,6 +175,22 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
         if (result instanceof CommandResult.Rejected rejected) {
             throw new IllegalArgumentException("the cluster rejects these checkpoints: " + describe(rejected));
+        }
+    }
+
+    /** Adds the records of jobs that the leader of a real cluster would shorten, so that the values fit. */
+    private SortedMap<String, String> withRoom(String pool, Map<String, String> values) {
+        Map<String, String> stored = checkpoints(pool);
+        SortedMap<String, String> changes = new TreeMap<>(values);
+        try {
+            new Checkpoints(stored, false).with(values).values().forEach((name, value) -> {
+                if (!value.equals(stored.get(name))) {
+                    changes.put(name, value);
+                }
+            });
+            return changes;
+        } catch (CheckpointException rejectedByTheRulesToo) {
+            return changes;
         }
     }
 

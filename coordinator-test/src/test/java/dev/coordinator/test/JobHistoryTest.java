@@ -1,7 +1,9 @@
 package dev.coordinator.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +109,83 @@ final class JobHistoryTest {
 
         assertThat(runAll(1)).isEqualTo(1);
         assertThat(log).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8, 24})
+    void runningJobCanFillAllRoomThatTheFirstReleaseLeft(int jobs) {
+        addJobs(jobs);
+        for (int hour = 0; hour < 10; hour++) {
+            runAll(hour % 2 == 0 ? 7 : 0);
+        }
+        JobRunner runner = runners.get(0);
+        time.advance(Duration.ofHours(1));
+        assertThat(advance(runner)).isPresent();
+        Map<String, String> expected = withoutHistory();
+        int room = roomBeside(expected) - "cursor".length();
+
+        assertThatThrownBy(() -> membership.writeCheckpoints(epoch, Map.of("cursor", "x".repeat(room + 1))))
+                .isInstanceOfSatisfying(
+                        CheckpointException.class,
+                        e -> assertThat(e.reason()).isEqualTo(CheckpointException.Reason.TOO_LARGE));
+        assertThat(record()).contains("failedAt");
+        membership.writeCheckpoints(epoch, Map.of("cursor", "x".repeat(room)));
+
+        expected.put("cursor", "x".repeat(room));
+        assertThat(cluster.checkpoints(POOL)).isEqualTo(expected);
+        settle(runner, runner.finish(membership, epoch, 0));
+        assertThat(record()).contains("\"result\":\"ok\"");
+        assertThat(log).isEmpty();
+    }
+
+    @Test
+    void largestNumberOfCheckpointsFitsBesideARecord() {
+        addJobs(1);
+        for (int hour = 0; hour < 10; hour++) {
+            runAll(0);
+        }
+        Map<String, String> own = new TreeMap<>();
+        for (int i = 10; i < 41; i++) {
+            own.put("k" + i, "ü".repeat(61));
+        }
+
+        assertThat(membership.checkpoints(epoch).with(own).values()).hasSize(32);
+        membership.writeCheckpoints(epoch, own);
+
+        assertThat(cluster.checkpoints(POOL)).containsAllEntriesOf(own);
+        assertThat(runAll(0)).isEqualTo(1);
+    }
+
+    @Test
+    void runEndsAlthoughAnOperatorHasJustTakenTheRoomOfItsList() {
+        addJobs(1);
+        for (int hour = 0; hour < 10; hour++) {
+            runAll(0);
+        }
+        JobRunner runner = runners.get(0);
+        time.advance(Duration.ofHours(1));
+        assertThat(advance(runner)).isPresent();
+
+        cluster.setCheckpoints(POOL, Map.of("cursor", "x".repeat(3_950)));
+        settle(runner, runner.finish(membership, epoch, 0));
+
+        assertThat(record()).contains("\"result\":\"ok\"");
+        assertThat(cluster.checkpoints(POOL).get("cursor")).hasSize(3_950);
+        assertThat(log).isEmpty();
+    }
+
+    /** The checkpoints as release 1.0.0 would have written them. */
+    private Map<String, String> withoutHistory() {
+        Map<String, String> records = new TreeMap<>(cluster.checkpoints(POOL));
+        records.replaceAll((name, text) -> text.replaceAll(",\"(failed|runs)\":.*", "}"));
+        return records;
+    }
+
+    private static int roomBeside(Map<String, String> checkpoints) {
+        return 4_096
+                - checkpoints.entrySet().stream()
+                        .mapToInt(each -> (each.getKey() + each.getValue()).length())
+                        .sum();
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.coordinator.cli.cron;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
-import dev.coordinator.client.internal.job.JobAnnouncement;
+import dev.coordinator.job.internal.JobLabels;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -32,8 +32,7 @@ final class HostComparison {
         boolean usesZone = crontab.jobs().values().stream()
                 .anyMatch(job -> job.variables().getOrDefault("CRON_TZ", "").isEmpty());
         String zoneName = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
-        return host.label(JobAnnouncement.FILE_LABEL, crontab.fingerprint())
-                .label(JobAnnouncement.ZONE_LABEL, usesZone ? zoneName : "CRON_TZ");
+        return host.label(JobLabels.FILE, crontab.fingerprint()).label(JobLabels.ZONE, usesZone ? zoneName : "CRON_TZ");
     }
 
     /** Reports each difference once, and its end. */
@@ -44,10 +43,10 @@ final class HostComparison {
         String other = SanitizedText.of(primary.get().instanceId());
         Map<String, String> labels = primary.get().labels();
         List<String> differences = new ArrayList<>();
-        difference(JobAnnouncement.FILE_LABEL, own.labels(), labels)
+        difference(JobLabels.FILE, own.labels(), labels)
                 .ifPresent(values -> differences.add("The crontab differs from that of " + other
                         + ": its fingerprint is " + values + ". Each job follows the file of the host that runs it."));
-        difference(JobAnnouncement.ZONE_LABEL, own.labels(), labels)
+        difference(JobLabels.ZONE, own.labels(), labels)
                 .ifPresent(values -> differences.add("The time zone differs from that of " + other + ": it is " + values
                         + ". Set CRON_TZ in the crontab, or give --time-zone."));
         differences.stream().filter(text -> !reported.contains(text)).forEach(reporter);

@@ -7,6 +7,7 @@ import dev.coordinator.cli.run.SystemTool;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.job.internal.JobNames;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ record JobSpecs(
         return Optional.of(pool)
                 .filter(candidate -> candidate.startsWith(pool("")))
                 .map(candidate -> candidate.substring(pool("").length()))
-                .filter(name -> name.matches("[A-Za-z0-9._:-]{1,64}"));
+                .filter(JobNames::isValid);
     }
 
     private Member member(String name) {

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.errors.ErrorStatuses;
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
@@ -11,7 +13,6 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.api.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.ResultPage.PageRequest;
-import dev.coordinator.server.api.text.JobRequests;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.server.api.text.PoolFindings;
@@ -201,7 +202,8 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
             Runnable respond = () -> respondWithJob(key, responder, response);
             find(key, ReadConsistency.LINEARIZABLE, responder, (pool, status) -> {
                 Optional<Status> refusal = refusal(action, pool, status);
-                Map<String, String> changes = changes(action, new JobRequests(pool, key.job()), requester);
+                Map<String, String> changes =
+                        changes(action, new PendingRequests(pool.checkpoints().values(), key.job()), requester);
                 if (refusal.isPresent()) {
                     responder.fail(refusal.get());
                 } else if (changes.isEmpty()) {
@@ -215,11 +217,11 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         });
     }
 
-    private Map<String, String> changes(JobAction action, JobRequests requests, Requester requester) {
+    private Map<String, String> changes(JobAction action, PendingRequests requests, Requester requester) {
         long now = time.instant().getEpochSecond();
         return switch (action) {
             case RUN -> requests.run(now);
-            case PAUSE -> requests.pause(requester, now);
+            case PAUSE -> requests.pause(requester.name(), requester.comment(), now);
             case RESUME -> requests.resume(now);
         };
     }
@@ -288,7 +290,7 @@ final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         String pool = RequestedBy.text(request, "pool");
         String job = RequestedBy.text(request, "job");
         violations.requirePool(pool);
-        violations.require(job.matches("[A-Za-z0-9._:-]{1,64}"), "job", "1 to 64 characters of [A-Za-z0-9._:-]", job);
+        violations.require(JobNames.isValid(job), "job", "1 to 64 characters of [A-Za-z0-9._:-]", job);
         return violations.validated(() -> new JobKey(new PoolName(pool), job));
     }
 

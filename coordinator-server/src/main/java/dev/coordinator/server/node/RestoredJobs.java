@@ -1,13 +1,12 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.RestoreMark;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
-import dev.coordinator.server.api.text.JobStatus;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Marks of a restore in the records of scheduled jobs, so that no run starts again that has finished after the backup.
@@ -18,14 +17,6 @@ import java.util.regex.Pattern;
  * knows only the clock, and would grant lower ones (S2). So the epoch in the record is lowered instead.
  */
 final class RestoredJobs {
-
-    private static final long RESTORE_STEP = 1L << 32;
-
-    /** The lowest epoch; 0 would mean that the writer is unknown. */
-    private static final String MARK = "1";
-
-    /** The rest of the text stays as it is, so a record never grows. */
-    private static final Pattern EPOCH = Pattern.compile("\"epoch\"\\s*:\\s*\"?([1-9][0-9]{0,15})(?![0-9.eE])");
 
     private RestoredJobs() {}
 
@@ -39,14 +30,7 @@ final class RestoredJobs {
     private static PoolSnapshot mark(PoolSnapshot pool, long lastEpoch) {
         PoolCheckpoints stored = pool.checkpoints();
         SortedMap<String, String> values = new TreeMap<>(stored.values());
-        values.replaceAll((name, text) -> name.startsWith(JobStatus.PREFIX) ? mark(text, lastEpoch) : text);
+        values.replaceAll((name, text) -> name.startsWith(JobNames.RECORD) ? RestoreMark.addTo(text, lastEpoch) : text);
         return values.equals(stored.values()) ? pool : pool.withCheckpoints(stored.withValues(values));
-    }
-
-    private static String mark(String record, long lastEpoch) {
-        Matcher epoch = EPOCH.matcher(record);
-        return epoch.find() && lastEpoch - Long.parseLong(epoch.group(1)) < RESTORE_STEP
-                ? record.substring(0, epoch.start(1)) + MARK + record.substring(epoch.end(1))
-                : record;
     }
 }

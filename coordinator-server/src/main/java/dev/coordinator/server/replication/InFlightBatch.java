@@ -4,6 +4,7 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
@@ -14,9 +15,11 @@ import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /** Batch that was appended to the log and has not been applied yet. */
 final class InFlightBatch implements Proposal {
@@ -28,7 +31,11 @@ final class InFlightBatch implements Proposal {
     private final SystemUpdates systemUpdates;
     private final long closedNanos;
     /** A stalled node fails its batches, and may apply them later. */
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private boolean answered;
+    /** Positions of the commands whose callers wait for a second attempt instead. */
+    private final BitSet retried = new BitSet(0);
+
+    private List<UpdateRetry> possibleRetries = List.of();
 
     private long committedNanos;
 
@@ -88,23 +95,50 @@ final class InFlightBatch implements Proposal {
                 || commands.stream().anyMatch(each -> each.command() instanceof Command.Barrier);
     }
 
+    /** Notes the rejected updates that would fit. Called on the apply thread, right after this batch was applied. */
+    void findRetries(List<CommandResult> results, Function<PoolName, Map<String, String>> stored) {
+        possibleRetries = UpdateRetry.allOf(commands, results, stored);
+    }
+
+    /** Hands the callers of these updates over, unless they have received a failure already. */
+    synchronized List<UpdateRetry> takeRetries() {
+        if (answered) {
+            return List.of();
+        }
+        possibleRetries.forEach(retry -> retried.set(retry.position()));
+        return possibleRetries;
+    }
+
+    /** Returns true only once. No caller is handed over afterwards. */
+    private synchronized boolean claimCallers() {
+        boolean isFirst = !answered;
+        answered = true;
+        return isFirst;
+    }
+
     /** Passes the results to the callers. */
     void completed(AppliedEntry entry) {
-        if (answered.getAndSet(true)) {
+        if (!claimCallers()) {
             return;
         }
         List<CommandResult> commandResults = entry.commandResults();
         for (int i = 0; i < commandResults.size(); i++) {
-            commands.get(i).completed(entry.index(), commandResults.get(i));
+            if (!retried.get(i)) {
+                commands.get(i).completed(entry.index(), commandResults.get(i));
+            }
         }
         systemUpdates.applied(entry.roster());
     }
 
     void failed(CommandFailure commandFailure) {
-        if (answered.getAndSet(true)) {
+        if (!claimCallers()) {
             return;
         }
-        commands.forEach(each -> each.failed(commandFailure));
+        for (int i = 0; i < commands.size(); i++) {
+            if (!retried.get(i)) {
+                commands.get(i).failed(commandFailure);
+            }
+        }
         systemUpdates.callback().failed(commandFailure);
     }
 

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.lease.PoolCheckpoints;
-import dev.coordinator.server.api.text.JobRequests;
+import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.CountJobsRequest;
@@ -100,8 +100,8 @@ final class JobEndpointTest {
         assertThat(pools().getHistory(
                                 GetHistoryRequest.newBuilder().setPool("orders").build())
                         .getChangesList())
-                .flatMap(change ->
-                        JobRequests.describe(change.getComment()).stream().toList())
+                .flatMap(change -> ChangeText.describeJobRequest(change.getComment()).stream()
+                        .toList())
                 .containsExactly(
                         "job backup was paused", "a run of job backup was requested", "job backup was resumed");
 

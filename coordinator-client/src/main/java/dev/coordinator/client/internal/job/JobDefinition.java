@@ -1,7 +1,7 @@
 package dev.coordinator.client.internal.job;
 
+import dev.coordinator.job.internal.JobNames;
 import java.time.Duration;
-import java.util.regex.Pattern;
 
 /**
  * A job as the application declares it.
@@ -17,11 +17,6 @@ public record JobDefinition(
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
-    /** Prefix of the checkpoints that are records of jobs. */
-    static final String RECORD = "job/";
-
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
-
     public JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
         this(name, schedule, catchUp, repeatsInterrupted, "");
     }
@@ -32,7 +27,7 @@ public record JobDefinition(
      * @throws IllegalArgumentException otherwise
      */
     public static String checkName(String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!JobNames.isValid(name)) {
             throw new IllegalArgumentException(
                     "the name of a job must be 1 to 64 of [A-Za-z0-9._:-], was '" + name + "'");
         }
@@ -41,6 +36,6 @@ public record JobDefinition(
 
     /** Name of the checkpoint that holds the job's record. */
     public String checkpoint() {
-        return RECORD + name;
+        return JobNames.RECORD + name;
     }
 }

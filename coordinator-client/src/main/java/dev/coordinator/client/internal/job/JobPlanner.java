@@ -1,8 +1,13 @@
 package dev.coordinator.client.internal.job;
 
-import dev.coordinator.client.internal.job.JobRecord.LastRun;
-import dev.coordinator.client.internal.job.JobRecord.RunResult;
-import dev.coordinator.client.internal.job.PendingRequests.EndedPause;
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.LastRun;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.PendingRequests;
+import dev.coordinator.job.internal.PendingRequests.EndedPause;
+import dev.coordinator.job.internal.RestoreMark;
+import dev.coordinator.job.internal.UsedTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,12 +30,6 @@ final class JobPlanner {
 
     /** Missed due times are counted one by one, up to this number at once. */
     static final int MAX_COUNTED = 10_000;
-
-    /**
-     * An epoch is more than this above that of a record only after a restore, which lowers the epoch in the record if
-     * necessary. The flag of the checkpoints is not enough: the first write of another job clears it.
-     */
-    private static final long RESTORE_STEP = 1L << 32;
 
     private final JobDefinition job;
     private final JobSchedule schedule;
@@ -69,8 +68,8 @@ final class JobPlanner {
             return Optional.of(planner.step(planner.first(stored), epoch, false));
         }
         JobRecord old = before.get();
-        boolean restored =
-                old.epoch() != epoch && (mayBeOld || (old.epoch() > 0 && epoch - old.epoch() > RESTORE_STEP));
+        // The flag of the checkpoints is not enough: the first write of another job clears it.
+        boolean restored = old.epoch() != epoch && (mayBeOld || RestoreMark.isOn(old, epoch));
         JobRecord scheduled = planner.advance(old, restored);
         // A resume is followed first, in steps of its own, so that taking back a start never has to undo it.
         boolean runsNow = requests.runNow()
@@ -89,7 +88,7 @@ final class JobPlanner {
 
     /** Starts the requested run, for a due time that no other run has. A run that starts anyway fulfils the request. */
     private JobRecord runNow(JobRecord record, boolean restored) {
-        followed.add(PendingRequests.RUN);
+        followed.add(JobNames.RUN);
         if (restored) {
             reports.add("a requested run is dropped, because it may have run after the restored backup");
             return record;
@@ -152,7 +151,7 @@ final class JobPlanner {
             if (!restored) {
                 return resume(record);
             }
-            followed.add(PendingRequests.RESUME);
+            followed.add(JobNames.RESUME);
         }
         if (requests.paused()) {
             return whilePaused(record, restored);
@@ -166,7 +165,7 @@ final class JobPlanner {
             return record.next() <= now ? record.withUsed(record.next(), now, schedule) : record;
         }
         // Requested runs close gaps in the used times, so no due time from before the pause may stay open behind them.
-        long lastBefore = Math.min(requests.pausedAt().orElseThrow() - 1, now);
+        long lastBefore = Math.min(requests.currentPause().orElseThrow().at() - 1, now);
         return requests.runNow() && record.next() <= lastBefore ? catchUp(record, lastBefore, false) : record;
     }
 
@@ -190,7 +189,7 @@ final class JobPlanner {
             return requests.paused() && !requests.runNow() ? record : catchUp(record, lastBefore, false);
         }
         if (isLast) {
-            followed.add(PendingRequests.RESUME);
+            followed.add(JobNames.RESUME);
         }
         long next =
                 schedule instanceof JobSchedule.FixedDelay ? end : record.used().firstOpenAfter(end, schedule);

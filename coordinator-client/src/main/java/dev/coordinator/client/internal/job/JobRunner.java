@@ -5,8 +5,12 @@ import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
-import dev.coordinator.client.internal.job.JobRecord.RunResult;
-import dev.coordinator.client.internal.job.PastRuns.PastRun;
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.PastRuns;
+import dev.coordinator.job.internal.PastRuns.PastRun;
+import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,18 +64,12 @@ public final class JobRunner {
     /**
      * Start of a run.
      *
-     * @param text of the record with this start
      * @param earlier the history before this run
      * @param undo the write that takes the start back
      * @param isPaused whether a pause that forbids this start is known by now
      */
     private record RunStart(
-            JobRecord record,
-            String text,
-            PastRun run,
-            PastRuns earlier,
-            Map<String, String> undo,
-            BooleanSupplier isPaused) {}
+            JobRecord record, PastRun run, PastRuns earlier, Map<String, String> undo, BooleanSupplier isPaused) {}
 
     public JobRunner(JobDefinition job, Consumer<String> warnings, Time time) {
         this.job = job;
@@ -104,10 +102,11 @@ public final class JobRunner {
         boolean hasChanged = !current.get().equals(known);
         known = current.get();
         Optional<String> stored = known.get(job.checkpoint());
-        if (ending.isPresent() && stored.equals(started.map(RunStart::text))) {
+        // Not the text, because another write may have shortened the list of runs.
+        if (ending.isPresent() && stored.flatMap(JobRecord::parse).equals(started.map(RunStart::record))) {
             return commit(membership, epoch, ending.get().apply(known));
         }
-        PendingRequests requests = PendingRequests.of(known, job.name());
+        PendingRequests requests = new PendingRequests(known.values(), job.name());
         Optional<JobStep> step =
                 JobPlanner.plan(job, stored, requests, known.mayBeOld(), epoch.number(), now.getEpochSecond());
         if (step.isPresent()) {
@@ -129,11 +128,10 @@ public final class JobRunner {
             PastRun run =
                     PastRun.open(record.run().due(), now, membership.member().instanceId(), step.isRequested());
             String text = text(record, earlier.with(run, now), known);
-            boolean mayRunInPause = step.followed().contains(PendingRequests.RUN);
+            boolean mayRunInPause = step.followed().contains(JobNames.RUN);
             BooleanSupplier isPaused = () -> !mayRunInPause
-                    && PendingRequests.of(read(membership, epoch).orElse(known), job.name())
-                            .paused();
-            starting = Optional.of(new RunStart(record, text, run, earlier, undo, isPaused));
+                    && new PendingRequests(read(membership, epoch).orElse(known).values(), job.name()).paused();
+            starting = Optional.of(new RunStart(record, run, earlier, undo, isPaused));
             values.put(job.checkpoint(), text);
         } else {
             values.put(job.checkpoint(), text(record, earlier, known));
@@ -189,8 +187,7 @@ public final class JobRunner {
     /** Deletes the record and the requests of a job that no longer exists. The future never fails. */
     public CompletableFuture<?> remove(Membership membership, Epoch epoch) {
         Map<String, String> values = new HashMap<>();
-        for (String prefix :
-                List.of(JobDefinition.RECORD, PendingRequests.RUN, PendingRequests.PAUSE, PendingRequests.RESUME)) {
+        for (String prefix : List.of(JobNames.RECORD, JobNames.RUN, JobNames.PAUSE, JobNames.RESUME)) {
             values.put(prefix + job.name(), "");
         }
         return commit(membership, epoch, values);
@@ -237,7 +234,8 @@ public final class JobRunner {
     }
 
     private String text(JobRecord record, PastRuns history, Checkpoints pool) {
-        return history.addTo(record, job.checkpoint(), pool, time.instant().getEpochSecond());
+        return history.addTo(
+                record, job.checkpoint(), pool.values(), time.instant().getEpochSecond());
     }
 
     private static Optional<Checkpoints> read(Membership membership, Epoch epoch) {

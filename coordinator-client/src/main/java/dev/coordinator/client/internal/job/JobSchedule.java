@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal.job;
 
+import dev.coordinator.job.internal.DueTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -10,10 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Due times of a job. */
-public sealed interface JobSchedule {
-
-    /** Returns the first due time after this one. */
-    long after(long seconds);
+public sealed interface JobSchedule extends DueTimes {
 
     /**
      * A run is due a fixed time after the end of the last one.

@@ -2,9 +2,10 @@ package dev.coordinator.client.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
-import dev.coordinator.client.internal.job.JobRecord.RunResult;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.PendingRequests;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -453,7 +454,7 @@ final class JobPlannerTest {
     }
 
     private Optional<JobStep> plan(long now) {
-        PendingRequests pending = PendingRequests.of(new Checkpoints(requests, mayBeOld), "report");
+        PendingRequests pending = new PendingRequests(requests, "report");
         return JobPlanner.plan(job, stored, pending, mayBeOld, epoch, now);
     }
 

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.text;
 
-import dev.coordinator.lease.PoolJobs;
+import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
 import dev.coordinator.lease.PoolJobs.LabelledInstance;
 import dev.coordinator.lease.PoolView;
 import java.time.DateTimeException;
@@ -11,24 +12,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The jobs that the instances of a pool announce in their labels; see {@code docs/reference/job-records.md}. */
 final class AnnouncedJobs {
 
-    private static final String ZONE_LABEL = "coordinator/job-zone";
-    private static final String UNLISTED = "*";
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
-
     /** The primary first, then the other live instances. */
     private final List<Announcer> announcers = new ArrayList<>();
 
     private final Optional<Announcer> primary;
-
-    /** Schedule of a job. Each part is empty if it isn't known. */
-    record AnnouncedSchedule(String text, String zone) {}
 
     /**
      * An instance with its announcement.
@@ -43,7 +35,7 @@ final class AnnouncedJobs {
         }
 
         boolean lacks(String job) {
-            return !isSilent() && !labelText.equals(UNLISTED) && !jobs.containsKey(job);
+            return !isSilent() && !labelText.equals(JobLabels.UNLISTED) && !jobs.containsKey(job);
         }
     }
 
@@ -62,29 +54,14 @@ final class AnnouncedJobs {
 
     private static Announcer announcer(LabelledInstance instance, Map<String, Map<String, AnnouncedSchedule>> parsed) {
         Map<String, String> labels = instance.labels();
-        StringBuilder joined = new StringBuilder(labels.getOrDefault(PoolJobs.LABEL, ""));
-        for (int part = 2; labels.containsKey(PoolJobs.LABEL + "." + part); part++) {
-            joined.append(labels.get(PoolJobs.LABEL + "." + part));
-        }
-        String text = joined.toString();
+        String text = JobLabels.announcement(labels);
         return new Announcer(
                 instance.id().value(),
                 instance.live(),
                 text,
-                parsed.computeIfAbsent(text, AnnouncedJobs::parse),
-                labels.getOrDefault(PoolJobs.FILE_LABEL, ""),
-                labels.getOrDefault(ZONE_LABEL, ""));
-    }
-
-    private static Map<String, AnnouncedSchedule> parse(String text) {
-        Map<String, AnnouncedSchedule> jobs = new TreeMap<>();
-        for (String entry : text.split(";", -1)) {
-            String[] fields = (entry + "||").split("\\|", -1);
-            if (NAME.matcher(fields[0]).matches()) {
-                jobs.put(fields[0], new AnnouncedSchedule(fields[1], fields[2]));
-            }
-        }
-        return jobs;
+                parsed.computeIfAbsent(text, JobLabels::parse),
+                labels.getOrDefault(JobLabels.FILE, ""),
+                labels.getOrDefault(JobLabels.ZONE, ""));
     }
 
     /** Names of the jobs of the live instances, those of the primary first. */

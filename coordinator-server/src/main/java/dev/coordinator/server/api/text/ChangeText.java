@@ -23,6 +23,8 @@ public final class ChangeText {
     private static final Pattern STATED_LEASE =
             Pattern.compile("states a lease of (\\d{1,12}) ms|no longer states a lease");
 
+    private static final Pattern JOB_REQUEST = Pattern.compile("(set|removed) job-(run|pause|resume)/([^,; ]+)(;|$)");
+
     private ChangeText() {}
 
     /** "app-2 is primary, epoch 18, after app-1: switchover; the handover took 73ms; by alice: deploy 42". */
@@ -68,7 +70,7 @@ public final class ChangeText {
     public static Requester requester(Change change) {
         Requester requester = change.trigger().requester();
         if (change.kind() != ChangeKind.CHECKPOINTS_CHANGED
-                || JobRequests.describe(requester.comment()).isEmpty()) {
+                || describeJobRequest(requester.comment()).isEmpty()) {
             return requester;
         }
         return new Requester(
@@ -118,7 +120,7 @@ public final class ChangeText {
             case POOL_REMOVED -> "the pool was removed";
             case SETTINGS_CHANGED -> "the settings were changed";
             case CHECKPOINTS_CHANGED ->
-                JobRequests.describe(change.trigger().requester().comment()).orElse("the checkpoints were changed");
+                describeJobRequest(change.trigger().requester().comment()).orElse("the checkpoints were changed");
             case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
             case DUPLICATE_ID -> "two processes check in as " + to;
             case PAUSED -> "automatic failover is paused";
@@ -214,5 +216,20 @@ public final class ChangeText {
             return requester.comment().isEmpty() ? "" : "reported reason: " + requester.comment();
         }
         return "by " + requester.name() + (requester.comment().isEmpty() ? "" : ": " + requester.comment());
+    }
+
+    /** Returns what a request for a job has done, if this is the comment of its entry in the history. */
+    public static Optional<String> describeJobRequest(String comment) {
+        Matcher change = JOB_REQUEST.matcher(comment);
+        if (!change.lookingAt()) {
+            return Optional.empty();
+        }
+        String job = "job " + change.group(3);
+        return switch (change.group(1) + " " + change.group(2)) {
+            case "set run" -> Optional.of("a run of " + job + " was requested");
+            case "set pause" -> Optional.of(job + " was paused");
+            case "set resume", "removed pause" -> Optional.of(job + " was resumed");
+            default -> Optional.empty();
+        };
     }
 }

@@ -1,12 +1,17 @@
 package dev.coordinator.server.api.text;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.Timestamp;
-import dev.coordinator.lease.PoolJobs;
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.PastRuns;
+import dev.coordinator.job.internal.PastRuns.PastRun;
+import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
+import dev.coordinator.v1.Suspension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -24,8 +29,6 @@ import java.util.stream.Stream;
  * @param silentPrimary the primary, if it doesn't announce jobs and so follows no request of an operator
  */
 public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<String> silentPrimary) {
-
-    public static final String PREFIX = PoolJobs.RECORD;
 
     /** Added to the TTL, which a failover may need, before a run counts as overdue. */
     private static final long GRACE_MILLIS = 10_000;
@@ -62,7 +65,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         }
         AnnouncedJobs announced = new AnnouncedJobs(pool);
         Stream<String> stored = pool.checkpoints().values().keySet().stream()
-                .filter(name -> name.startsWith(PREFIX) || name.startsWith(PoolJobs.PAUSE))
+                .filter(name -> name.startsWith(JobNames.RECORD) || name.startsWith(JobNames.PAUSE))
                 .map(name -> name.substring(name.indexOf('/') + 1));
         return Stream.concat(stored, announced.names())
                 .distinct()
@@ -94,7 +97,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         private final String name;
         private final PoolView pool;
         private final AnnouncedJobs announced;
-        private final JobRequests requests;
+        private final PendingRequests requests;
         private final long wallMillis;
         private final Job.Builder job = Job.newBuilder();
         private final Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
@@ -103,27 +106,26 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             this.name = name;
             this.pool = pool;
             this.announced = announced;
-            this.requests = new JobRequests(pool, name);
+            this.requests = new PendingRequests(pool.checkpoints().values(), name);
             this.wallMillis = wallMillis;
         }
 
         JobStatus read() {
-            boolean isPaused =
-                    requests.has(PoolJobs.PAUSE) && announced.silentPrimary().isEmpty();
-            String record = pool.checkpoints().values().get(PREFIX + name);
+            boolean isPaused = requests.paused() && announced.silentPrimary().isEmpty();
+            String record = pool.checkpoints().values().get(JobNames.RECORD + name);
             if (record == null) {
                 job.setResult(JobResult.JOB_RESULT_NONE);
-            } else if (JobJson.ifValid(() -> readRecord(JobJson.object(record), isPaused))
-                    .isEmpty()) {
-                job.clear().setResult(JobResult.JOB_RESULT_UNREADABLE);
-                troubles.clear();
-                troubles.put(JobTrouble.UNREADABLE, "the checkpoint " + PREFIX + name + " is not a valid record");
+            } else {
+                JobRecord.parse(record)
+                        .ifPresentOrElse(
+                                valid -> readRecord(valid, PastRuns.parse(record), isPaused), this::reportUnreadable);
             }
-            job.setName(name)
-                    .setPool(pool.name().value())
-                    .setPaused(isPaused)
-                    .setRunRequested(requests.has(PoolJobs.RUN));
-            requests.currentPause().ifPresent(job::setPause);
+            job.setName(name).setPool(pool.name().value()).setPaused(isPaused).setRunRequested(requests.runNow());
+            requests.currentPause()
+                    .ifPresent(pause -> job.setPause(Suspension.newBuilder()
+                            .setSince(Timestamp.newBuilder().setSeconds(pause.at()))
+                            .setActor(pause.by())
+                            .setComment(pause.reason())));
             readAnnouncements(record != null);
             checkRequestedRun();
             job.setStartsSoon(startsSoon());
@@ -151,7 +153,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         }
 
         private void checkRequestedRun() {
-            long requestedAt = requests.time(PoolJobs.RUN, "at") * 1000;
+            long requestedAt = requests.runRequestedAt() * 1000;
             if (job.getRunRequested() && job.getResult() != JobResult.JOB_RESULT_RUNNING && isLate(requestedAt)) {
                 troubles.putIfAbsent(
                         JobTrouble.OVERDUE,
@@ -171,45 +173,67 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                     && !troubles.containsKey(JobTrouble.NOT_RUN);
         }
 
-        private Job.Builder readRecord(JsonObject record, boolean isPaused) {
-            JobResult stored = record.has("result")
-                    ? JobJson.result(record.get("result").getAsString())
-                    : JobResult.JOB_RESULT_NONE;
-            if (!record.has("next") || (stored != JobResult.JOB_RESULT_NONE && !record.has("due"))) {
-                throw new IllegalArgumentException("a field is missing");
-            }
-            long next = JobJson.seconds(record, "next");
-            long due = JobJson.seconds(record, "due");
+        private void reportUnreadable() {
+            job.setResult(JobResult.JOB_RESULT_UNREADABLE);
+            troubles.put(JobTrouble.UNREADABLE, "the checkpoint " + JobNames.RECORD + name + " is not a valid record");
+        }
+
+        private void readRecord(JobRecord record, PastRuns history, boolean isPaused) {
+            JobResult stored = toProto(record.run().result());
+            long next = record.next();
+            long due = record.run().due();
             boolean isRunning = stored == JobResult.JOB_RESULT_RUNNING;
-            boolean isWriterPrimary = isPrimary(JobJson.number(record, "epoch", JobJson.MAX_NUMBER));
+            boolean isWriterPrimary = isPrimary(record.epoch());
             job.setResult(isRunning && !isWriterPrimary ? JobResult.JOB_RESULT_INTERRUPTED : stored)
-                    .setMissed(JobJson.number(record, "missed", JobJson.MAX_NUMBER))
-                    .setInterrupted(JobJson.number(record, "interrupted", JobJson.MAX_NUMBER));
+                    .setMissed(record.missed().count())
+                    .setInterrupted(record.interrupted().count());
             // A fixed delay begins only after the run.
             if (!isPaused && !(isRunning && next == due)) {
-                long waitsSince = Math.max(next, requests.time(PoolJobs.RESUME, "at"));
+                long waitsSince = Math.max(next, requests.resumedAt());
                 job.setNextRun(Timestamp.newBuilder().setSeconds(waitsSince)).setOverdue(isLate(waitsSince * 1000));
             }
             if (stored != JobResult.JOB_RESULT_NONE) {
                 job.setLastRun(Timestamp.newBuilder().setSeconds(due));
-                addRuns(record);
+                addRuns(history);
             }
             String lastRun = "the run for " + ChangeText.time(due * 1000);
             checkTimes(record, lastRun);
-            checkFailures(record, lastRun);
-            return job;
+            checkFailures(record, history, lastRun);
         }
 
         /** The list may lack the last run: older clients don't keep it, and a full pool has no room for it. */
-        private void addRuns(JsonObject record) {
-            List<JobRun> runs = new ArrayList<>(JobJson.runs(record));
+        private void addRuns(PastRuns history) {
+            List<JobRun> runs = new ArrayList<>(
+                    history.runs().stream().map(StatusReader::toProto).toList());
             JobRun last = !runs.isEmpty() && runs.get(0).getDue().equals(job.getLastRun())
                     ? runs.remove(0)
                     : JobRun.newBuilder().setDue(job.getLastRun()).build();
             job.addRuns(last.toBuilder().setResult(job.getResult())).addAllRuns(runs);
         }
 
-        private void checkTimes(JsonObject record, String lastRun) {
+        private static JobRun toProto(PastRun past) {
+            JobRun.Builder run = JobRun.newBuilder()
+                    .setDue(Timestamp.newBuilder().setSeconds(past.due()))
+                    .setStarted(Timestamp.newBuilder().setSeconds(past.started()))
+                    .setInstanceId(past.instance())
+                    .setRequested(past.requested())
+                    .setResult(toProto(past.result()));
+            past.millis().ifPresent(run::setDurationMs);
+            past.exitStatus().ifPresent(run::setExitStatus);
+            return run.build();
+        }
+
+        private static JobResult toProto(RunResult result) {
+            return switch (result) {
+                case NONE -> JobResult.JOB_RESULT_NONE;
+                case RUNNING -> JobResult.JOB_RESULT_RUNNING;
+                case OK -> JobResult.JOB_RESULT_OK;
+                case FAILED -> JobResult.JOB_RESULT_FAILED;
+                case INTERRUPTED -> JobResult.JOB_RESULT_INTERRUPTED;
+            };
+        }
+
+        private void checkTimes(JobRecord record, String lastRun) {
             if (job.getOverdue()) {
                 troubles.put(
                         JobTrouble.OVERDUE,
@@ -219,27 +243,25 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                                         ? ", because " + lastRun + " has not ended"
                                         : ""));
             }
-            long interruptedAt = JobJson.seconds(record, "interruptedAt") * 1000;
+            long interruptedAt = record.interrupted().at() * 1000;
             if (job.getResult() == JobResult.JOB_RESULT_INTERRUPTED) {
                 troubles.put(JobTrouble.INTERRUPTED, "job " + name + ": " + lastRun + " was interrupted");
             } else if (isRecent(interruptedAt)) {
                 troubles.put(JobTrouble.INTERRUPTED, tally("interrupted", job.getInterrupted(), interruptedAt));
             }
-            long missedAt = JobJson.seconds(record, "missedAt") * 1000;
+            long missedAt = record.missed().at() * 1000;
             if (isRecent(missedAt)) {
                 troubles.put(JobTrouble.MISSED, tally("missed", job.getMissed(), missedAt));
             }
         }
 
-        private void checkFailures(JsonObject record, String lastRun) {
-            long failedAt =
-                    JobJson.ifValid(() -> JobJson.seconds(record, "failedAt")).orElse(0L);
+        private void checkFailures(JobRecord record, PastRuns history, String lastRun) {
+            long failedAt = history.failed().at();
             if (failedAt > 0) {
                 job.setLastFailure(Timestamp.newBuilder().setSeconds(failedAt))
-                        .setFailed(JobJson.ifValid(() -> JobJson.number(record, "failed", JobJson.MAX_NUMBER))
-                                .orElse(0L));
+                        .setFailed(history.failed().count());
             }
-            long failures = JobJson.number(record, "failures", JobJson.MAX_NUMBER);
+            long failures = record.run().failures();
             if (job.getResult() == JobResult.JOB_RESULT_FAILED) {
                 troubles.put(JobTrouble.FAILED, "job " + name + ": " + lastRun + " has failed" + place(job.getRuns(0)));
             } else if (failures > 0) {

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
@@ -320,7 +321,7 @@ public final class PoolFindings {
                             .map(job -> job.troubles().get(trouble))
                             .collect(Collectors.joining("; "))
                     + (affected.size() > 3 ? "; and " + count(affected.size() - 3, "more job") : "");
-            String clear = "coordctl checkpoint clear " + name + " " + JobStatus.PREFIX
+            String clear = "coordctl checkpoint clear " + name + " " + JobNames.RECORD
                     + affected.get(0).job().getName();
             String seeLogs = "check whether the work must be repeated; the logs of the instances name the runs";
             String seeRuns = "check whether the work must be repeated: coordctl jobs show " + name + " "

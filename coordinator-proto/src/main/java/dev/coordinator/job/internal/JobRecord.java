@@ -1,16 +1,21 @@
-package dev.coordinator.client.internal.job;
+package dev.coordinator.job.internal;
+
+import static dev.coordinator.job.internal.JobJson.MAX_NUMBER;
+import static dev.coordinator.job.internal.JobJson.MAX_TIME;
+import static dev.coordinator.job.internal.JobJson.count;
+import static dev.coordinator.job.internal.JobJson.ifValid;
+import static dev.coordinator.job.internal.JobJson.number;
+import static dev.coordinator.job.internal.JobJson.require;
+import static dev.coordinator.job.internal.JobJson.time;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import dev.coordinator.client.internal.job.UsedTimes.TimeRange;
+import dev.coordinator.job.internal.UsedTimes.TimeRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Value of the checkpoint of a job. {@code docs/reference/job-records.md} defines its JSON, which nodes and other
@@ -20,19 +25,22 @@ import java.util.function.Supplier;
  *     a fixed delay it is the time of that run, because the next one is not known yet
  * @param epoch of the primary that wrote it; 0: unknown
  */
-record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used) {
+public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used) {
 
-    /** The end of the year 9999. Also rejects milliseconds. */
-    private static final long MAX_TIME = 253_402_300_799L;
-
-    private static final long MAX_NUMBER = 1L << 53;
-
-    enum RunResult {
+    public enum RunResult {
         NONE,
         RUNNING,
         OK,
         FAILED,
-        INTERRUPTED
+        INTERRUPTED;
+
+        static RunResult parse(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT));
+        }
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /**
@@ -41,48 +49,48 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
      * @param repeats how often it was started again after an interruption
      * @param failures number of failed runs since the last one that has succeeded
      */
-    record LastRun(long due, RunResult result, long repeats, long failures) {}
+    public record LastRun(long due, RunResult result, long repeats, long failures) {}
 
     /** Number of events, and the time when the latest one was noticed. */
-    record Tally(long count, long at) {
+    public record Tally(long count, long at) {
 
-        Tally plus(long more, long now) {
+        public Tally plus(long more, long now) {
             return more == 0 ? this : new Tally(Math.min(count + more, MAX_NUMBER), now);
         }
 
-        Tally noLaterThan(long now) {
+        public Tally noLaterThan(long now) {
             return new Tally(count, Math.min(at, now));
         }
     }
 
-    static JobRecord waitingFor(long next) {
+    public static JobRecord waitingFor(long next) {
         Tally none = new Tally(0, 0);
         return new JobRecord(next, 0, new LastRun(0, RunResult.NONE, 0, 0), none, none, UsedTimes.NONE);
     }
 
-    JobRecord withNext(long time) {
+    public JobRecord withNext(long time) {
         return new JobRecord(time, epoch, run, missed, interrupted, used);
     }
 
-    JobRecord withEpoch(long writer) {
+    public JobRecord withEpoch(long writer) {
         return new JobRecord(next, writer, run, missed, interrupted, used);
     }
 
-    JobRecord withRun(long due, RunResult result, long repeats) {
+    public JobRecord withRun(long due, RunResult result, long repeats) {
         long failures =
                 result == RunResult.OK ? 0 : Math.min(run.failures + (result == RunResult.FAILED ? 1 : 0), MAX_NUMBER);
         return new JobRecord(next, epoch, new LastRun(due, result, repeats, failures), missed, interrupted, used);
     }
 
-    JobRecord withTallies(Tally newMissed, Tally newInterrupted) {
+    public JobRecord withTallies(Tally newMissed, Tally newInterrupted) {
         return new JobRecord(next, epoch, run, newMissed, newInterrupted, used);
     }
 
-    JobRecord withUsed(long from, long to, JobSchedule schedule) {
+    public JobRecord withUsed(long from, long to, DueTimes schedule) {
         return new JobRecord(next, epoch, run, missed, interrupted, used.with(from, to, schedule));
     }
 
-    String toJson() {
+    public String toJson() {
         return toJsonObject().toString();
     }
 
@@ -101,7 +109,7 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
                 .removeIf(field ->
                         !field.getKey().equals("next") && field.getValue().getAsLong() == 0);
         if (run.result != RunResult.NONE) {
-            json.addProperty("result", run.result.name().toLowerCase(Locale.ROOT));
+            json.addProperty("result", run.result.word());
         }
         JsonArray ranges = new JsonArray();
         for (TimeRange range : used.ranges()) {
@@ -115,39 +123,20 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
     }
 
     /** Returns nothing if the text is not a record. Ignores unknown fields. */
-    static Optional<JobRecord> parse(String text) {
+    public static Optional<JobRecord> parse(String text) {
         return ifValid(() -> {
-            JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-            RunResult result = json.has("result")
-                    ? RunResult.valueOf(json.get("result").getAsString().toUpperCase(Locale.ROOT))
-                    : RunResult.NONE;
+            JsonObject json = JobJson.object(text);
+            RunResult result =
+                    json.has("result") ? RunResult.parse(json.get("result").getAsString()) : RunResult.NONE;
             require(json.has("next") && (result == RunResult.NONE || json.has("due")));
             return new JobRecord(
-                    field(json, "next", MAX_TIME),
-                    field(json, "epoch", MAX_NUMBER),
-                    new LastRun(
-                            field(json, "due", MAX_TIME),
-                            result,
-                            field(json, "repeats", MAX_NUMBER),
-                            field(json, "failures", MAX_NUMBER)),
-                    new Tally(field(json, "missed", MAX_NUMBER), field(json, "missedAt", MAX_TIME)),
-                    new Tally(field(json, "interrupted", MAX_NUMBER), field(json, "interruptedAt", MAX_TIME)),
+                    time(json, "next"),
+                    count(json, "epoch"),
+                    new LastRun(time(json, "due"), result, count(json, "repeats"), count(json, "failures")),
+                    new Tally(count(json, "missed"), time(json, "missedAt")),
+                    new Tally(count(json, "interrupted"), time(json, "interruptedAt")),
                     json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE);
         });
-    }
-
-    /** Returns what a reader of JSON returns; empty if it meets invalid input. */
-    static <T> Optional<T> ifValid(Supplier<T> reader) {
-        try {
-            return Optional.of(reader.get());
-        } catch (JsonParseException
-                | IllegalArgumentException
-                | IllegalStateException
-                | IndexOutOfBoundsException
-                | UnsupportedOperationException
-                | ArithmeticException damaged) {
-            return Optional.empty();
-        }
     }
 
     private static UsedTimes usedTimes(JsonArray pairs) {
@@ -162,29 +151,5 @@ record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interru
             last = range.to();
         }
         return new UsedTimes(List.copyOf(ranges));
-    }
-
-    static long time(JsonObject json, String name) {
-        return field(json, name, MAX_TIME);
-    }
-
-    static long count(JsonObject json, String name) {
-        return field(json, name, MAX_NUMBER);
-    }
-
-    private static long field(JsonObject json, String name, long max) {
-        return json.has(name) ? number(json.get(name), max) : 0;
-    }
-
-    private static long number(JsonElement value, long max) {
-        long number = value.getAsJsonPrimitive().getAsBigDecimal().longValueExact();
-        require(number >= 0 && number <= max);
-        return number;
-    }
-
-    private static void require(boolean valid) {
-        if (!valid) {
-            throw new IllegalArgumentException();
-        }
     }
 }

@@ -1,17 +1,18 @@
-package dev.coordinator.client.internal.job;
+package dev.coordinator.job.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.coordinator.job.internal.JobJson.MAX_NUMBER;
+import static dev.coordinator.job.internal.JobJson.MAX_TIME;
+import static dev.coordinator.job.internal.JobJson.ifValid;
+import static dev.coordinator.job.internal.JobJson.number;
+import static dev.coordinator.job.internal.SpareRoom.bytes;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import dev.coordinator.client.Checkpoints;
-import dev.coordinator.client.internal.job.JobRecord.RunResult;
-import dev.coordinator.client.internal.job.JobRecord.Tally;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.JobRecord.Tally;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -23,9 +24,7 @@ import java.util.OptionalLong;
  *
  * @param runs newest first
  */
-record PastRuns(List<PastRun> runs, Tally failed) {
-
-    static final PastRuns NONE = new PastRuns(List.of(), new Tally(0, 0));
+public record PastRuns(List<PastRun> runs, Tally failed) {
 
     private static final int MAX_RUNS = 10;
     private static final int MAX_RECORD_BYTES = 1024;
@@ -42,7 +41,7 @@ record PastRuns(List<PastRun> runs, Tally failed) {
     private static final long KEEP_FAILED_SECONDS = Duration.ofDays(1).toSeconds();
 
     /** @param requested whether an operator has requested it */
-    record PastRun(
+    public record PastRun(
             long due,
             long started,
             String instance,
@@ -51,12 +50,12 @@ record PastRuns(List<PastRun> runs, Tally failed) {
             OptionalLong millis,
             OptionalInt exitStatus) {
 
-        static PastRun open(long due, long now, String instance, boolean requested) {
+        public static PastRun open(long due, long now, String instance, boolean requested) {
             return new PastRun(
                     due, now, instance, requested, RunResult.RUNNING, OptionalLong.empty(), OptionalInt.empty());
         }
 
-        PastRun ended(RunResult how, OptionalLong duration, OptionalInt status) {
+        public PastRun ended(RunResult how, OptionalLong duration, OptionalInt status) {
             return new PastRun(due, started, instance, requested, how, duration, status);
         }
 
@@ -66,7 +65,7 @@ record PastRuns(List<PastRun> runs, Tally failed) {
             fields.add(started);
             fields.add(instance);
             fields.add(requested ? 1 : 0);
-            fields.add(result.name().toLowerCase(Locale.ROOT));
+            fields.add(result.word());
             millis.ifPresent(fields::add);
             exitStatus.ifPresent(fields::add);
             return fields;
@@ -74,32 +73,35 @@ record PastRuns(List<PastRun> runs, Tally failed) {
 
         static PastRun parse(JsonArray fields) {
             return new PastRun(
-                    fields.get(0).getAsLong(),
-                    fields.get(1).getAsLong(),
+                    number(fields.get(0), MAX_TIME),
+                    number(fields.get(1), MAX_TIME),
                     fields.get(2).getAsString(),
-                    fields.get(3).getAsInt() == 1,
-                    RunResult.valueOf(fields.get(4).getAsString().toUpperCase(Locale.ROOT)),
-                    fields.size() > 5 ? OptionalLong.of(fields.get(5).getAsLong()) : OptionalLong.empty(),
-                    fields.size() > 6 ? OptionalInt.of(fields.get(6).getAsInt()) : OptionalInt.empty());
+                    number(fields.get(3), 1) == 1,
+                    RunResult.parse(fields.get(4).getAsString()),
+                    fields.size() > 5 ? OptionalLong.of(number(fields.get(5), MAX_NUMBER)) : OptionalLong.empty(),
+                    fields.size() > 6
+                            ? OptionalInt.of(fields.get(6).getAsBigDecimal().intValueExact())
+                            : OptionalInt.empty());
         }
     }
 
-    /** Returns the history in a record; an empty one if it is damaged. */
-    static PastRuns parse(String record) {
-        return JobRecord.ifValid(() -> {
-                    JsonObject json = JsonParser.parseString(record).getAsJsonObject();
-                    JsonArray runs = json.has("runs") ? json.get("runs").getAsJsonArray() : new JsonArray();
-                    return new PastRuns(
-                            runs.asList().stream()
-                                    .map(run -> PastRun.parse(run.getAsJsonArray()))
-                                    .toList(),
-                            new Tally(JobRecord.count(json, "failed"), JobRecord.time(json, "failedAt")));
-                })
-                .orElse(NONE);
+    /** Returns the history in a record. A damaged field counts as missing, and doesn't invalidate the record. */
+    public static PastRuns parse(String record) {
+        JsonObject json = ifValid(() -> JobJson.object(record)).orElseGet(JsonObject::new);
+        JsonArray runs = json.get("runs") instanceof JsonArray list ? list : new JsonArray();
+        return new PastRuns(
+                ifValid(() -> runs.asList().stream()
+                                .limit(MAX_RUNS)
+                                .map(run -> PastRun.parse(run.getAsJsonArray()))
+                                .toList())
+                        .orElse(List.of()),
+                new Tally(
+                        ifValid(() -> JobJson.count(json, "failed")).orElse(0L),
+                        ifValid(() -> JobJson.time(json, "failedAt")).orElse(0L)));
     }
 
     /** Returns the history for a primary that runs nothing at the moment: a run that is still open was interrupted. */
-    PastRuns withoutOpenRun() {
+    public PastRuns withoutOpenRun() {
         return new PastRuns(
                 runs.stream()
                         .map(run -> run.result == RunResult.RUNNING
@@ -110,7 +112,7 @@ record PastRuns(List<PastRun> runs, Tally failed) {
     }
 
     /** Adds the latest run, which starts or has ended. */
-    PastRuns with(PastRun latest, long now) {
+    public PastRuns with(PastRun latest, long now) {
         List<PastRun> all = new ArrayList<>(runs);
         all.add(0, latest);
         return new PastRuns(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
@@ -120,14 +122,14 @@ record PastRuns(List<PastRun> runs, Tally failed) {
      * Returns the text of the record with as much of this history as fits. The jobs of a pool get equal shares, so one
      * that runs often doesn't displace the others.
      */
-    String addTo(JobRecord record, String checkpoint, Checkpoints pool, long now) {
+    public String addTo(JobRecord record, String checkpoint, Map<String, String> pool, long now) {
         long others = checkpoint.length();
         long ofApplication = 0;
         int jobs = 1;
-        for (Map.Entry<String, String> each : pool.values().entrySet()) {
+        for (Map.Entry<String, String> each : pool.entrySet()) {
             if (!each.getKey().equals(checkpoint)) {
                 long size = bytes(each.getKey()) + bytes(each.getValue());
-                boolean isRecord = each.getKey().startsWith(JobDefinition.RECORD);
+                boolean isRecord = each.getKey().startsWith(JobNames.RECORD);
                 others += isRecord ? Math.max(size, each.getKey().length() + USUAL_RECORD_BYTES) : size;
                 ofApplication += isRecord ? 0 : size;
                 jobs += isRecord ? 1 : 0;
@@ -168,9 +170,5 @@ record PastRuns(List<PastRun> runs, Tally failed) {
             json.add("runs", list);
         }
         return json.toString();
-    }
-
-    private static long bytes(String text) {
-        return text.getBytes(UTF_8).length;
     }
 }

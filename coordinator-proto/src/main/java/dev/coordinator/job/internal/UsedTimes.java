@@ -1,4 +1,4 @@
-package dev.coordinator.client.internal.job;
+package dev.coordinator.job.internal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,20 +11,20 @@ import java.util.stream.IntStream;
  * <p>The latest started time alone would not do: after a clock has jumped forward and back, nothing would run until
  * that time. The jump leaves a gap between two ranges, and a primary with a right clock continues in that gap.
  */
-record UsedTimes(List<TimeRange> ranges) {
+public record UsedTimes(List<TimeRange> ranges) {
 
-    static final UsedTimes NONE = new UsedTimes(List.of());
-    static final int MAX_RANGES = 4;
+    public static final UsedTimes NONE = new UsedTimes(List.of());
+    public static final int MAX_RANGES = 4;
 
     /** Both ends belong to it. */
-    record TimeRange(long from, long to) {}
+    public record TimeRange(long from, long to) {}
 
-    boolean contains(long time) {
+    public boolean contains(long time) {
         return ranges.stream().anyMatch(range -> range.from <= time && time <= range.to);
     }
 
     /** Returns the first due time after this time that is not used. */
-    long firstOpenAfter(long time, JobSchedule schedule) {
+    public long firstOpenAfter(long time, DueTimes schedule) {
         long due = schedule.after(time);
         for (TimeRange range : ranges) {
             if (range.from <= due && due <= range.to) {
@@ -35,7 +35,7 @@ record UsedTimes(List<TimeRange> ranges) {
     }
 
     /** Returns this second, or the first later one that is not used. */
-    long firstUnusedFrom(long time) {
+    public long firstUnusedFrom(long time) {
         long unused = time;
         for (TimeRange range : ranges) {
             if (range.from <= unused && unused <= range.to) {
@@ -46,7 +46,7 @@ record UsedTimes(List<TimeRange> ranges) {
     }
 
     /** Adds a range. Ranges without a due time between them become one. */
-    UsedTimes with(long from, long to, JobSchedule schedule) {
+    public UsedTimes with(long from, long to, DueTimes schedule) {
         List<TimeRange> all = new ArrayList<>(ranges);
         all.add(new TimeRange(from, to));
         all.sort(Comparator.comparingLong(TimeRange::from));
