@@ -274,7 +274,8 @@ final class LaunchScriptsTest {
                 /bin/cat /proc/$$/environ >|"${0%/*}/environment"
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Map<String, String> plain = Map.of("JAVA_HOME", bin.getParent().toString(), "LC_ALL", "C.UTF-8");
+        Map<String, String> plain =
+                Map.of("JAVA_HOME", folder.resolve("installed").toString(), "LC_ALL", "C.UTF-8");
         Map<String, String> settings = new HashMap<>(setting.variables(folder));
         settings.putAll(plain);
         run(settings, java.toString());
