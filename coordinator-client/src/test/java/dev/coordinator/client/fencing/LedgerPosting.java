@@ -1,19 +1,16 @@
 package dev.coordinator.client.fencing;
 
 import dev.coordinator.client.Epoch;
-import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryTask;
 import java.sql.SQLException;
 
 /** Posts entries while this instance is primary. */
 final class LedgerPosting implements PrimaryTask {
 
-    private final Membership billing;
     private final SqlLedger ledger;
     private final Inbox inbox;
 
-    LedgerPosting(Membership billing, SqlLedger ledger, Inbox inbox) {
-        this.billing = billing;
+    LedgerPosting(SqlLedger ledger, Inbox inbox) {
         this.ledger = ledger;
         this.inbox = inbox;
     }
@@ -21,16 +18,11 @@ final class LedgerPosting implements PrimaryTask {
     // region run
     @Override
     public void run(Epoch epoch) throws InterruptedException, SQLException, FencedException {
-        try {
-            ledger.claim(epoch); // before anything is read
-            while (true) {
-                SqlLedger.Entry entry = inbox.next(); // interrupted when the lease ends
-                ledger.post(epoch, entry);
-                inbox.done(entry);
-            }
-        } catch (FencedException | SQLException e) {
-            billing.release(); // another instance may succeed; does nothing if the lease has ended
-            throw e; // is logged; the task runs again in the next epoch
+        ledger.claim(epoch); // before anything is read
+        while (true) {
+            SqlLedger.Entry entry = inbox.next(); // interrupted when the lease ends
+            ledger.post(epoch, entry);
+            inbox.done(entry);
         }
     }
     // endregion

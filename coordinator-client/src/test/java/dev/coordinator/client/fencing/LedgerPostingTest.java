@@ -98,6 +98,17 @@ final class LedgerPostingTest {
         }
     }
 
+    @Test
+    void primaryGivesTheLeaseUpAfterAnUncheckedException() throws Exception {
+        inbox.broken = true;
+        node.script = until(7, standby());
+        try (Coordinator coordinator = connect()) {
+            start(coordinator);
+
+            assertThat(releaseOf(7).getHoldingEpoch()).isEqualTo(7);
+        }
+    }
+
     private Coordinator connect() {
         return new ManualClient().connect(node.endpoint());
     }
@@ -105,20 +116,23 @@ final class LedgerPostingTest {
     private void start(Coordinator coordinator) {
         // region start
         Membership billing = coordinator.join(Member.of("billing", "billing-1"));
-        billing.whilePrimary(new LedgerPosting(billing, ledger, inbox));
+        billing.whilePrimaryThenHandOver(new LedgerPosting(ledger, inbox));
         // endregion
     }
 
-    /** Blocks the writes of an epoch until it is released, and then later ones. */
+    /** Grants an epoch until it is released. Like a real node, it grants nothing while the instance backs off. */
     private static Function<CheckInRequest, Optional<CheckInResponse>> until(long epoch, CheckInResponse afterwards) {
         AtomicBoolean released = new AtomicBoolean();
         return request -> {
-            CheckInResponse response = released.get() ? afterwards : primary(epoch);
             released.compareAndSet(false, request.getRelease());
-            return Optional.of(
-                    request.getRelease()
-                            ? response(Role.ROLE_STANDBY).setNextCheckInMs(100).build()
-                            : response);
+            if (!released.get()) {
+                return Optional.of(primary(epoch));
+            }
+            String unelectableReason = request.getUnelectableReason();
+            if (request.getRelease() || !unelectableReason.isEmpty()) {
+                return Optional.of(standbyWithShortPause());
+            }
+            return Optional.of(afterwards);
         };
     }
 
@@ -142,6 +156,11 @@ final class LedgerPostingTest {
         return response(Role.ROLE_STANDBY).build();
     }
 
+    /** The client's clock skips so short a pause, so its back-off ends after a few check-ins. */
+    private static CheckInResponse standbyWithShortPause() {
+        return response(Role.ROLE_STANDBY).setNextCheckInMs(100).build();
+    }
+
     private static CheckInResponse.Builder response(Role role) {
         return CheckInResponse.newBuilder().setRole(role).setNextCheckInMs(30_000);
     }
@@ -150,9 +169,13 @@ final class LedgerPostingTest {
 
         private final BlockingDeque<SqlLedger.Entry> queue = new LinkedBlockingDeque<>();
         private final BlockingQueue<SqlLedger.Entry> done = new LinkedBlockingQueue<>();
+        private volatile boolean broken;
 
         @Override
         public SqlLedger.Entry next() throws InterruptedException {
+            if (broken) {
+                throw new IllegalStateException("the inbox is broken");
+            }
             SqlLedger.Entry next = queue.takeFirst();
             queue.addFirst(next);
             return next;
