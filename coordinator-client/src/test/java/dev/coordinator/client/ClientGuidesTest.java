@@ -58,7 +58,6 @@ final class ClientGuidesTest {
         int cases = ConformanceCase.readAll().size();
 
         assertThat(Files.readString(GUIDES.resolve("clients.md")))
-                .contains(cases + " cases")
-                .containsPattern("(?s)(\\| " + cases + " of " + cases + " \\|.*){4}");
+                .contains("The clients for Python, Node.js, Go and Java pass all " + cases + " cases.");
     }
 }
