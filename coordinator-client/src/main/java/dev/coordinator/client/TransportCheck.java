@@ -6,6 +6,7 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -72,17 +73,23 @@ final class TransportCheck {
         }
     }
 
+    /** Without one of its service files, gRPC rejects the endpoint, or fails the call with an internal error. */
     private static boolean isCausedByLibraries(Throwable failure) {
-        return Throwables.getCausalChain(failure).stream()
-                .anyMatch(cause -> cause instanceof LinkageError || cause instanceof ServiceConfigurationError);
+        if (Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof LinkageError || cause instanceof ServiceConfigurationError)) {
+            return true;
+        }
+        return failure instanceof IllegalArgumentException
+                || (failure.getCause() == null && Status.fromThrowable(failure).getCode() == Status.Code.INTERNAL);
     }
 
     private static IllegalStateException unusable(Throwable failure) {
         return new IllegalStateException(
-                "the Coordinator client can't load its transport, because a library is missing or its version doesn't fit"
-                        + " the others: " + Throwables.getRootCause(failure) + ". Import io.grpc:grpc-bom to give all"
-                        + " modules of gRPC one version; 1.83 or later needs Netty 4.2. Or depend on"
-                        + " coordinator-client-shaded, which contains its libraries",
+                "the Coordinator client can't load its transport: " + Throwables.getRootCause(failure) + ". A library"
+                        + " is missing, or its version doesn't fit the others. Import io.grpc:grpc-bom to give all"
+                        + " modules of gRPC one version; 1.83 or later needs Netty 4.2. If you combine libraries into"
+                        + " one jar, merge their files in META-INF/services. Or depend on coordinator-client-shaded,"
+                        + " which contains its libraries",
                 failure);
     }
 }

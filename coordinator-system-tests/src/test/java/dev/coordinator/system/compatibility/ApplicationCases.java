@@ -8,6 +8,8 @@ import dev.coordinator.system.compatibility.Application.Source;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,14 +71,34 @@ final class ApplicationCases implements AutoCloseable {
     }
 
     DynamicTest failsWhenBuilt(Project project) {
-        return dynamicTest(project + " fails when the client is built", () -> {
-            try (Application application = start(Release.V1_0_0, project, classPath(project))) {
-                assertThat(application.awaitExitStatus()).isEqualTo(1);
-                assertThat(application.output())
-                        .contains("Exception in thread \"main\" java.lang.IllegalStateException")
-                        .contains("can't load its transport", "CoordinatorBuilder.connect");
+        return dynamicTest(
+                project + " fails when the client is built", () -> assertFailsWhenBuilt(project, classPath(project)));
+    }
+
+    /** That happens when libraries are combined into one jar, and their service files overwrite each other. */
+    DynamicTest failsWhenBuiltWithout(String service, Project project) {
+        return dynamicTest("the client fails when it is built without " + service, () -> {
+            List<Path> classPath = new ArrayList<>(classPath(project));
+            Path core = classPath.stream()
+                    .filter(jar -> jar.getFileName().toString().startsWith("grpc-core-"))
+                    .findFirst()
+                    .orElseThrow();
+            Path damaged = Files.copy(core, folder.resolve(service + ".jar"));
+            try (FileSystem jar = FileSystems.newFileSystem(damaged)) {
+                Files.delete(jar.getPath("META-INF/services", service));
             }
+            classPath.set(classPath.indexOf(core), damaged);
+            assertFailsWhenBuilt(project, classPath);
         });
+    }
+
+    private void assertFailsWhenBuilt(Project project, List<Path> runWith) throws IOException {
+        try (Application application = start(Release.V1_0_0, project, runWith)) {
+            assertThat(application.awaitExitStatus()).isEqualTo(1);
+            assertThat(application.output())
+                    .contains("Exception in thread \"main\" java.lang.IllegalStateException")
+                    .contains("can't load its transport", "CoordinatorBuilder.connect");
+        }
     }
 
     private Application start(Release compiledFor, Project project, List<Path> runWith) throws IOException {

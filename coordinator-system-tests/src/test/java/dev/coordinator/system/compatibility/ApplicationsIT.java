@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The most common cases of {@link ApplicationsRun}. */
+/** The most common cases of {@link ApplicationsRun}, and class paths with which the client must fail at once. */
 final class ApplicationsIT {
 
     private static final Project UNMANAGED = new Project(Library.CLIENT, Versions.UNMANAGED);
@@ -30,7 +30,9 @@ final class ApplicationsIT {
                         tests.withPresentLibrary(Release.V0_2_0, STARTER),
                         tests.withPresentLibrary(Release.V1_0_0, KIT),
                         tests.withReleasedClient(Release.V0_1_0, UNMANAGED),
-                        tests.failsWhenBuilt(CONFLICTING))
+                        tests.failsWhenBuilt(CONFLICTING),
+                        tests.failsWhenBuiltWithout("io.grpc.NameResolverProvider", UNMANAGED),
+                        tests.failsWhenBuiltWithout("io.grpc.LoadBalancerProvider", UNMANAGED))
                 .onClose(tests::close);
     }
 }
