@@ -128,6 +128,7 @@
                     <exclude>META-INF/**</exclude>
                     <exclude>dev/coordinator/protos.binpb</exclude>
                     <exclude>dev/coordinator/v1/*Grpc*</exclude>
+                    <exclude>dev/coordinator/job/**</exclude>
                   </excludes>
                 </filter>
                 <filter>
