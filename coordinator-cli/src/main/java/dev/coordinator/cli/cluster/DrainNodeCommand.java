@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prepare a node for a stop, and wait until it can be stopped safely.",
             "",
-            "The node transfers leadership, doesn't stand for election, and moves its sessions to",
+            "The node leads only if no other can be elected, and moves its sessions to",
             "other nodes. It still votes. A restart or --undo ends the drain. Safe to repeat.",
         },
         footer = {

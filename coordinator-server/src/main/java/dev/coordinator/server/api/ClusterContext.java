@@ -65,7 +65,7 @@ public record ClusterContext(
          */
         void metrics(Consumer<String> callback);
 
-        /** Whether to avoid leadership: the node then hands it over when it leads, and doesn't stand for election. */
+        /** Whether to avoid leadership: the node then hands it over when it leads, and stands for election last. */
         void avoidLeadership(boolean draining);
 
         /**

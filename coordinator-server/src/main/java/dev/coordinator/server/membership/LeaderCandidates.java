@@ -76,8 +76,8 @@ public final class LeaderCandidates {
      * most up-to-date first; then those that have not responded; last those that are being drained. Can be called at
      * any time after {@link #query}.
      *
-     * <p>A node that is being drained is included, unlike in a transfer from a leader that continues to run: it does
-     * not stand for election by itself, so without this there might be no leader for as long as the others are away.
+     * <p>A node that is being drained is included, unlike in a transfer from a leader that continues to run: it
+     * stands for election only after some seconds without a leader, or never if it has release 1.1.0 or earlier.
      */
     public List<ClusterMember> inPreferredOrder() {
         return candidates.stream()

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param storageId number of its data directory
  * @param lastLogIndex the last log entry that it has stored; 0 if there is none yet
- * @param draining whether it is being drained, and does not stand for election
+ * @param draining whether it is being drained, and avoids leadership
  * @param applied checksum of the log entries that it has applied; empty if its release does not report it
  * @param newestRules the newest version of the lease rules that it supports; 1 if its release does not report it
  * @param progress empty if its release does not report it

@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import dev.coordinator.time.Time;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,9 @@ public final class PeerStatusTracker {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPORT_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The longest time until this node asks another one that it can reach, also if it couldn't reach it before. */
+    public static final Duration LONGEST_PAUSE = Duration.ofNanos(BACKOFF_NANOS + INTERVAL_NANOS);
 
     /**
      * A running machine refuses a connection to a stopped node faster than this; a machine that is down does not

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
  * <p>A node is <i>stalled</i> if slow work has held it up for the {@linkplain #limit limit}, and other nodes are known
  * to do better. A stalled node serves no clients. If it leads, it hands over; if that fails, it stops. The comparison
  * with the others keeps a cause that affects all nodes from moving the leader or stopping any node.
+ *
+ * <p>A leader can't always know that the others do better: they may lag, or it may not reach them. So one that hangs for
+ * much longer {@linkplain #mustStopHeartbeats stops its heartbeats}, unless it knows that the others can't do better.
  *
  * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes. A rest between two
  * checks may hide a pause too. So it counts only for work that proves slow afterwards.
@@ -38,6 +42,9 @@ public final class ProgressRule {
     /** Healthy nodes need up to three election timeouts. */
     private static final int TIMEOUTS_YIELDED = 5;
 
+    /** A write may pause for this long while the followers commit without it. */
+    private static final int LIMITS_OF_A_LONG_HANG = 5;
+
     private static final long MAX_PROMPT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final long limitNanos;
@@ -47,6 +54,7 @@ public final class ProgressRule {
     private long promptNanos = MAX_PROMPT_NANOS;
     private long sinceStalledNanos = MAX_PROMPT_NANOS;
     private long handingOverNanos;
+    private boolean mustStopHeartbeats;
 
     /**
      * How much longer this node doesn't claim to be prompt, after work whose beginning it missed. If all disks are slow,
@@ -66,6 +74,8 @@ public final class ProgressRule {
         BACKLOG,
         /** Another thread that every check-in needs. */
         THREADS,
+        /** The leader receives no requests of its followers, so they can't forward check-ins to it. */
+        NETWORK,
         /** The leader's entries are not applied, for whatever reason. */
         COMMIT
     }
@@ -105,7 +115,7 @@ public final class ProgressRule {
 
     public ProgressRule(Duration electionTimeout) {
         limitNanos = limit(electionTimeout).toNanos();
-        yieldNanos = electionTimeout.multipliedBy(TIMEOUTS_YIELDED).toNanos();
+        yieldNanos = yieldTime(electionTimeout).toNanos();
         for (StallCause cause : StallCause.values()) {
             // Slow commits may be due to the network, and would be slow for any leader. They don't add up.
             meters.put(cause, new StallMeter(limitNanos / 4, cause == StallCause.COMMIT ? 0 : 2 * limitNanos));
@@ -115,6 +125,11 @@ public final class ProgressRule {
     /** How long a node may be held up. The election timeout is the operator's bound for disks and round trips. */
     public static Duration limit(Duration electionTimeout) {
         return Comparators.max(MIN_LIMIT, electionTimeout.multipliedBy(3));
+    }
+
+    /** How long a node that should not lead leaves an election to the others. */
+    public static Duration yieldTime(Duration electionTimeout) {
+        return electionTimeout.multipliedBy(TIMEOUTS_YIELDED);
     }
 
     /** Takes the next observation, and decides. */
@@ -128,8 +143,8 @@ public final class ProgressRule {
             Long work = seen.work().get(cause);
             meter.observe(work == null ? OptionalLong.empty() : OptionalLong.of(work), watched, rested);
         });
-        List<NodeInfo> healthy =
-                promptFor(stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos, seen);
+        List<NodeInfo> healthy = promptFor(promptNanosOfABetterNode(), seen);
+        mustStopHeartbeats = seen.leading() && hangsForLong() && othersMayElect(seen);
         stalledBy =
                 overLimit().filter(cause -> (stalledBy.isPresent() || isSlow()) && canContinue(cause, healthy, seen));
 
@@ -144,6 +159,14 @@ public final class ProgressRule {
         ProgressVerdict verdict = giveUpLeadership(healthy, seen);
         handingOverNanos += elapsed;
         return verdict;
+    }
+
+    /** Even a slow leader is better than one that its followers can't reach. */
+    private long promptNanosOfABetterNode() {
+        if (meter(StallCause.NETWORK).isSlow()) {
+            return 0;
+        }
+        return stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos;
     }
 
     private ProgressVerdict giveUpLeadership(List<NodeInfo> healthy, ProgressSample seen) {
@@ -182,12 +205,35 @@ public final class ProgressRule {
         return meters.entrySet().stream().anyMatch(meter -> meter.getValue().waitNanos() >= hangNanos(meter.getKey()));
     }
 
+    /**
+     * Whether nothing has been committed for a long time, for a cause in this node. A commit alone may wait for a follower
+     * that is fetching a large snapshot, and an election would begin that transfer again.
+     */
+    private boolean hangsForLong() {
+        long longNanos = LIMITS_OF_A_LONG_HANG * limitNanos;
+        return meter(StallCause.COMMIT).waitNanos() >= longNanos
+                && own().anyMatch(meter -> meter.waitNanos() >= longNanos);
+    }
+
+    /** Whether the other voters are a majority without those that report slow work. */
+    private boolean othersMayElect(ProgressSample seen) {
+        long reporting = seen.peers().stream()
+                .filter(peer -> peer.progress().isPresent())
+                .count();
+        int slow = (int) reporting - promptFor(limitNanos, seen).size();
+        return isMajority(seen.otherVoters() - slow, seen);
+    }
+
+    private StallMeter meter(StallCause cause) {
+        return Objects.requireNonNull(meters.get(cause));
+    }
+
     /** The followers commit through a pause of the leader's disk. When they no longer do, the commit hangs. */
     private long hangNanos(StallCause cause) {
         return switch (cause) {
             case MEMORY -> Long.MAX_VALUE;
-            case DISK -> limitNanos * 5;
-            case APPLY, BACKLOG, THREADS, COMMIT -> limitNanos * 5 / 4;
+            case DISK -> limitNanos * LIMITS_OF_A_LONG_HANG;
+            case APPLY, BACKLOG, THREADS, NETWORK, COMMIT -> limitNanos * 5 / 4;
         };
     }
 
@@ -195,14 +241,15 @@ public final class ProgressRule {
     private static List<NodeInfo> promptFor(long nanos, ProgressSample seen) {
         return seen.peers().stream()
                 .filter(peer -> peer.progress()
-                        .filter(progress -> progress.promptFor().toNanos() >= nanos)
+                        .filter(progress ->
+                                !progress.stalled() && progress.promptFor().toNanos() >= nanos)
                         .isPresent())
                 .toList();
     }
 
     /** Whether another node can be elected and commit. This node helps with that if only its threads are held up. */
     private boolean canContinue(StallCause cause, List<NodeInfo> healthy, ProgressSample seen) {
-        boolean canVote = cause != StallCause.DISK && cause != StallCause.COMMIT;
+        boolean canVote = cause != StallCause.DISK && cause != StallCause.NETWORK && cause != StallCause.COMMIT;
         return !healthy.isEmpty() && isMajority(healthy.size() + (canVote ? 1 : 0), seen);
     }
 
@@ -240,6 +287,14 @@ public final class ProgressRule {
         boolean yields = sinceStalledNanos < LIMITS_REMEMBERED * limitNanos
                 || own().anyMatch(meter -> meter.totalNanos() >= limitNanos / 2);
         return Duration.ofNanos(yields ? yieldNanos : 0);
+    }
+
+    /**
+     * Whether this leader must send nothing more, so that the others can elect another one. If they can't, nothing is
+     * lost: it has committed nothing for a long time.
+     */
+    public boolean mustStopHeartbeats() {
+        return mustStopHeartbeats;
     }
 
     /** What this node reports to the others. */

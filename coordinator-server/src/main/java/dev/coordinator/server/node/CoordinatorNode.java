@@ -154,7 +154,10 @@ public final class CoordinatorNode implements AutoCloseable {
                         log,
                         ClusterProbe.answerProbes(log.peers(), node -> hasRun(node, log.status(), keys, rosterHolder)),
                         changes);
-                log.monitorProgress(List.of(threads.timer(), threads.completions()), commandPipeline::setStalled);
+                log.monitorProgress(
+                        List.of(threads.timer(), threads.completions()),
+                        PeerStatusTracker.LONGEST_PAUSE,
+                        commandPipeline::setStalled);
                 metricsRegistry.registerStalls(() -> log.status().stalled(), LogQueue.STANDARD_OUTPUT::dropped);
                 VoterConfiguration voterConfiguration = log.voterConfiguration();
                 ClusterMembershipService clusterMembershipService = new ClusterMembershipService(

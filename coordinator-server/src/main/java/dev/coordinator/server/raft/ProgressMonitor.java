@@ -65,6 +65,7 @@ final class ProgressMonitor {
     private volatile Consumer<Boolean> listener = isStalled -> {};
     private volatile NodeInfo.NodeProgress progress;
     private volatile Duration electionDelay = Duration.ZERO;
+    private volatile boolean mustStopHeartbeats;
     private long lastCheckNanos;
     private boolean isResting;
     private long checkCount;
@@ -131,6 +132,11 @@ final class ProgressMonitor {
         return electionDelay;
     }
 
+    /** See {@link ProgressRule#mustStopHeartbeats}. */
+    boolean mustStopHeartbeats() {
+        return mustStopHeartbeats;
+    }
+
     private void checkGuarded() {
         try {
             check();
@@ -154,6 +160,11 @@ final class ProgressMonitor {
         setPace(current.keySet());
         progress = rule.progress();
         electionDelay = rule.electionDelay();
+        if (rule.mustStopHeartbeats() && !mustStopHeartbeats) {
+            LOG.error(
+                    "event=heartbeats-stopped why=\"this leader hangs, and the others may be able to elect another\"");
+        }
+        mustStopHeartbeats = rule.mustStopHeartbeats();
         if (before.isPresent() != rule.stalledBy().isPresent()) {
             announce(rule.stalledBy());
         }

@@ -8,9 +8,6 @@ import com.alipay.sofa.jraft.core.Replicator.ReplicatorStateListener;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.common.base.Throwables;
@@ -27,7 +24,6 @@ import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.JRaftConfig.JRaftNodeOptions;
 import dev.coordinator.server.raft.JRaftStateMachineAdapter.SnapshotTrigger;
-import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.FailStop;
@@ -69,9 +65,6 @@ public final class RaftNode implements ReplicatedLog {
 
     private static final Duration NODE_INFO_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Longer than the interval of {@link #tick} on a drained node, which never rests, so that the election timer does not fire between two calls. */
-    private static final long MIN_DRAINING_TIMEOUT_MILLIS = 500;
-
     private final DataDirectory directory;
     private final PeerAddressResolver peerAddressResolver;
     private final RosterFile rosterFile;
@@ -92,10 +85,10 @@ public final class RaftNode implements ReplicatedLog {
     private final RaftPeerTransport peers;
     private final PeerServer server;
     private final FastFailureDetector failureDetector;
-    private final CandidacyBackoff candidacyBackoff;
+    private final JRaftWorkarounds workarounds;
+    private final PeerSilence peerSilence;
     private final SlowVotes slowVotes;
     private final ProgressMonitor progressMonitor;
-    private final int drainingTimeoutMillis;
     private final Time time;
     private volatile boolean draining;
     private volatile String report = "";
@@ -115,6 +108,7 @@ public final class RaftNode implements ReplicatedLog {
         this.directory = directory;
         pace = new Pace(time);
         currentLeader = new CurrentLeader(time);
+        peerSilence = new PeerSilence(time);
         currentLeader.onChange(pace::alert);
         peerAddressResolver = new PeerAddressResolver(rosterHolder);
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
@@ -137,7 +131,7 @@ public final class RaftNode implements ReplicatedLog {
                 peerAddressResolver,
                 settings.tls(),
                 this::nodeInfo,
-                this::receiveRoster,
+                this::infoRequested,
                 time);
         server = new PeerServer(
                 PeerAddressResolver.endpoint(settings.bind()),
@@ -153,7 +147,15 @@ public final class RaftNode implements ReplicatedLog {
                 this::setLeaderTimeouts,
                 executors.requests(),
                 time);
-        candidacyBackoff = new CandidacyBackoff(settings.electionTimeout(), new SplittableRandom());
+        workarounds = new JRaftWorkarounds(
+                node,
+                new Condition(),
+                currentLeader,
+                peerSilence,
+                slowVotes,
+                settings.electionTimeout(),
+                new SplittableRandom(),
+                time);
         progressMonitor = new ProgressMonitor(
                 settings.electionTimeout(),
                 new MonitoredNode(),
@@ -161,12 +163,11 @@ public final class RaftNode implements ReplicatedLog {
                         StallCause.DISK, storage::write,
                         StallCause.APPLY, stateMachine.work()::current,
                         StallCause.BACKLOG, sampler.backlog()::current,
-                        StallCause.COMMIT, () -> isLeading() ? pending.waiting() : WorkMarker.IDLE),
+                        StallCause.NETWORK, this::waitForFollowers,
+                        StallCause.COMMIT, () -> workarounds.isLeading() ? pending.waiting() : WorkMarker.IDLE),
                 pace,
                 time);
         progressMonitor.watch(sampler.executor());
-        drainingTimeoutMillis = Math.toIntExact(
-                Math.max(MIN_DRAINING_TIMEOUT_MILLIS, settings.electionTimeout().toMillis()));
         rosterHolder.setListener(() -> {
             pace.alert();
             executors.snapshots().execute(rosterFile::saveIfNewer);
@@ -238,9 +239,11 @@ public final class RaftNode implements ReplicatedLog {
      * Extends the check of this node's progress, see {@link ProgressRule}.
      *
      * @param executors threads that every check-in needs, and whose tasks never block
+     * @param peerRequestPause how long each other node pauses at most between its requests for this node's info
      * @param onStall receives whether this node is stalled, whenever that changes; may block
      */
-    public void monitorProgress(List<Executor> executors, Consumer<Boolean> onStall) {
+    public void monitorProgress(List<Executor> executors, Duration peerRequestPause, Consumer<Boolean> onStall) {
+        peerSilence.expectRequestsEvery(peerRequestPause);
         executors.forEach(progressMonitor::watch);
         progressMonitor.setListener(onStall);
     }
@@ -251,7 +254,8 @@ public final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Sets whether this node is being drained: then it does not stand for election. If it leads, it remains leader.
+     * Sets whether this node is being drained: then it stands for election only if the others have elected no leader for
+     * some time. If it leads, it remains leader.
      */
     public void setDraining(boolean isDraining) {
         draining = isDraining;
@@ -273,7 +277,6 @@ public final class RaftNode implements ReplicatedLog {
             if (draining || leader().isEmpty()) {
                 pace.alert();
             }
-            postponeElectionIfDraining();
             if (currentLeader.isStable() && !mayHaveOutdatedRoster()) {
                 server.disconnectFormerNodes(true);
             }
@@ -282,16 +285,6 @@ public final class RaftNode implements ReplicatedLog {
                         .filter(peer -> !peer.getIp().equals(self.getIp()))
                         .toList());
             }
-        }
-    }
-
-    /**
-     * Prevents a node that is being drained from standing for election; it continues to vote and to store entries.
-     * JRaft has no option for this, but restarts its election timer whenever the timeout is set.
-     */
-    private void postponeElectionIfDraining() {
-        if (draining && node.getNodeState() != State.STATE_LEADER) {
-            node.resetElectionTimeoutMs(drainingTimeoutMillis);
         }
     }
 
@@ -311,8 +304,22 @@ public final class RaftNode implements ReplicatedLog {
                         peers.requestNodeInfo(clusterMember.raft(), NODE_INFO_TIMEOUT, response -> {}));
     }
 
-    /** Stores the roster that a node sent with its request for this node's info. */
-    private void receiveRoster(byte[] roster) {
+    /** For the {@link ProgressMonitor}: the same number for as long as the followers don't reach this leader. */
+    private long waitForFollowers() {
+        boolean waits = workarounds.isLeading()
+                && peerSilence.isTooLong()
+                && !peerAddressResolver.votersExcept(name).isEmpty();
+        return waits ? 1 : WorkMarker.IDLE;
+    }
+
+    private void leaderHasSent() {
+        currentLeader.recordContact();
+        peerSilence.recordRequest();
+    }
+
+    /** Called for each request for this node's info. Stores the roster that came with it. */
+    private void infoRequested(byte[] roster) {
+        peerSilence.recordRequest();
         if (roster.length > 0) {
             executors.snapshots().execute(() -> rosterFile.receive(roster));
         }
@@ -397,11 +404,6 @@ public final class RaftNode implements ReplicatedLog {
         };
     }
 
-    private boolean isLeading() {
-        State state = node.getNodeState();
-        return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
-    }
-
     private Optional<NodeId> leader() {
         return node.getNodeState() == State.STATE_LEADER
                 ? Optional.of(name)
@@ -431,72 +433,30 @@ public final class RaftNode implements ReplicatedLog {
                     PeerAddressResolver.initialConfiguration(settings.members().keySet()));
         }
         options.setFsm(stateMachine);
-        options.setPermission(this::maySend);
+        options.setPermission(workarounds::maySend);
         options.setInterceptor(slowVotes);
         options.setServiceFactory(storage);
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
         initialize(diagnosis);
-        ReadIndexScanner.stop(node);
+        workarounds.stopReadIndexScanner();
         node.addReplicatorStateListener(new PeerConnectivityLogger(peer -> {
             pace.alert();
             sendRoster(peer);
         }));
         directory.markStarted();
         RaftRpcHandlers.register(
-                server,
-                executors.requests(),
-                failureDetector::connectionClosed,
-                currentLeader::recordContact,
-                () -> progressMonitor.progress().stalled(),
-                slowVotes);
+                server, executors.requests(), failureDetector::connectionClosed, this::leaderHasSent, workarounds);
         peers.registerOn(server);
         listen(settings.bind());
         sampler.start();
         progressMonitor.start();
     }
 
-    /**
-     * JRaft has one setting for both: it reads the option for the silence, and its timer for the interval of the
-     * checks.
-     */
     private void setLeaderTimeouts(Duration checkInterval, Duration maxSilence) {
-        if (!stopping && !draining) {
-            node.resetElectionTimeoutMs(Math.toIntExact(checkInterval.toMillis()));
-            node.getOptions().setElectionTimeoutMs(Math.toIntExact(maxSilence.toMillis()));
+        if (!stopping) {
+            workarounds.setLeaderTimeouts(checkInterval, maxSilence);
         }
-    }
-
-    /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
-    private CompletableFuture<Boolean> maySend(Object request) {
-        if (request instanceof AppendEntriesRequest && !isLeading()) {
-            // A leader that steps down uses the disk before it stops its heartbeats. They would prevent an election.
-            return CompletableFuture.completedFuture(false);
-        }
-        if (request instanceof InstallSnapshotRequest offer) {
-            long index = offer.getMeta().getLastIncludedIndex();
-            return CompletableFuture.supplyAsync(
-                            () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots())
-                    .exceptionally(broken -> false);
-        }
-        if (request instanceof RequestVoteRequest vote) {
-            if (vote.getPreVote()) {
-                return mayStand();
-            }
-            candidacyBackoff.recordCandidacy(vote.getTerm(), time.nanoTime());
-        }
-        return PeerClient.ALLOWED;
-    }
-
-    private CompletableFuture<Boolean> mayStand() {
-        boolean mayStand = currentLeader.isSilentFor(progressMonitor.electionDelay()) && !slowVotes.isSettling();
-        Duration delay = candidacyBackoff.delay(time.nanoTime());
-        if (delay.isZero()) {
-            return CompletableFuture.completedFuture(mayStand);
-        }
-        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
-        var unused = time.schedule(delay, () -> delayed.complete(mayStand));
-        return delayed;
     }
 
     private void initialize(StartDiagnosis diagnosis) throws RaftStartException {
@@ -595,12 +555,43 @@ public final class RaftNode implements ReplicatedLog {
         void close() throws IOException, InterruptedException;
     }
 
+    /** This node as the {@link JRaftWorkarounds} see it. */
+    private final class Condition implements JRaftWorkarounds.NodeCondition {
+
+        @Override
+        public boolean isDraining() {
+            return draining;
+        }
+
+        @Override
+        public boolean isStalled() {
+            return progressMonitor.progress().stalled();
+        }
+
+        @Override
+        public Duration electionDelay() {
+            return progressMonitor.electionDelay();
+        }
+
+        @Override
+        public boolean mustStopHeartbeats() {
+            return progressMonitor.mustStopHeartbeats();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> maySendSnapshot(long index) {
+            return CompletableFuture.supplyAsync(
+                            () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots())
+                    .exceptionally(broken -> false);
+        }
+    }
+
     /** This node as the {@link ProgressMonitor} sees it. */
     private final class MonitoredNode implements ProgressMonitor.Subject {
 
         @Override
         public boolean isLeading() {
-            return RaftNode.this.isLeading();
+            return workarounds.isLeading();
         }
 
         @Override

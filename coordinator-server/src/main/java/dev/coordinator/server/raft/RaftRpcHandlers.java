@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.RpcServer;
@@ -18,7 +17,6 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,43 +33,33 @@ final class RaftRpcHandlers {
     /**
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
-     * @param isStalled whether this node must refuse leadership
-     * @param slowVotes learns of pre-votes and transfers, and says whether this node must refuse pre-votes
      */
     static void register(
             RpcServer server,
             Executor executor,
             Consumer<String> onConnectionClosed,
             Runnable onRequest,
-            BooleanSupplier isStalled,
-            SlowVotes slowVotes) {
+            JRaftWorkarounds workarounds) {
         AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest);
         server.registerConnectionClosedEventListener(appends);
         server.registerProcessor(appends);
         server.registerProcessor(new RequestVoteRequestProcessor(executor) {
             @Override
             public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
-                if (request.getPreVote()) {
-                    slowVotes.recordPreVoteOfRival(request);
-                }
-                // Before the check for settling, because it waits for a write in progress.
-                Message response = super.processRequest0(node, request, done);
-                return request.getPreVote() && response instanceof RequestVoteResponse vote && slowVotes.isSettling()
-                        ? vote.toBuilder().setGranted(false).build()
-                        : response;
+                return request.getPreVote()
+                        ? workarounds.respondToPreVote(request, () -> super.processRequest0(node, request, done))
+                        : super.processRequest0(node, request, done);
             }
         });
         server.registerProcessor(new TimeoutNowRequestProcessor(executor) {
-            // JRaft and older releases choose a successor by its log alone.
             @Override
             public Message processRequest0(RaftServerService node, TimeoutNowRequest request, RpcRequestClosure done) {
-                if (isStalled.getAsBoolean()) {
+                if (!workarounds.acceptsTransfer(request)) {
                     return TimeoutNowResponse.newBuilder()
                             .setTerm(request.getTerm())
                             .setSuccess(false)
                             .build();
                 }
-                slowVotes.recordTransfer(request);
                 return super.processRequest0(node, request, done);
             }
         });

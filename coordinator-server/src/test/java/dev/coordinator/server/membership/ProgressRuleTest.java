@@ -185,6 +185,46 @@ final class ProgressRuleTest {
                 .hasOnlyElementsOfType(ProgressVerdict.HandOver.class);
     }
 
+    /** The other follower lags, or the leader doesn't reach it. Or both have a release that reports no progress. */
+    @Test
+    void leaderThatHangsForTenSecondsStopsItsHeartbeatsUnlessItKnowsThatNoMajorityIsHealthy() {
+        List<NodeInfo> older = List.of(info("n2", false), info("n3", false));
+        for (List<NodeInfo> peers : List.of(HEALTHY.subList(0, 1), List.<NodeInfo>of(), older)) {
+            idle(1);
+            hang(100, true, 2, peers);
+            assertThat(rule.mustStopHeartbeats()).isFalse();
+            hang(1, true, 2, peers);
+            assertThat(rule.mustStopHeartbeats()).isTrue();
+        }
+
+        hang(1, true, 2, List.of(peer("n2", 0)));
+        assertThat(rule.mustStopHeartbeats()).as("all disks hang").isFalse();
+        hang(1, true, 4, List.of(peer("n2", 0)));
+        assertThat(rule.mustStopHeartbeats()).as("three of five may be healthy").isTrue();
+        hang(1, true, 1, List.of());
+        assertThat(rule.mustStopHeartbeats()).as("one of two is no majority").isFalse();
+        hang(1, false, 2, List.of());
+        assertThat(rule.mustStopHeartbeats()).as("it has stepped down").isFalse();
+    }
+
+    /** Either the followers commit without the leader's disk, or a follower is fetching a snapshot. */
+    @ParameterizedTest
+    @EnumSource(names = {"DISK", "COMMIT"})
+    void heartbeatsContinueUnlessBothTheLeaderAndItsCommitsHang(StallCause cause) {
+        hold(cause, 600, true, 2, HEALTHY.subList(0, 1));
+
+        assertThat(rule.mustStopHeartbeats()).isFalse();
+    }
+
+    @Test
+    void leaderThatNoFollowerReachesHandsOverEvenToASlowNodeButOnlyIfTheyAreAMajority() {
+        List<NodeInfo> slow = List.of(peer("n2", 0), peer("n3", 0));
+
+        assertThat(hold(StallCause.NETWORK, 600, true, 2, slow.subList(0, 1)))
+                .containsOnly(new ProgressVerdict.Carry());
+        assertThat(hold(StallCause.NETWORK, 10, true, 2, slow)).last().isInstanceOf(ProgressVerdict.HandOver.class);
+    }
+
     @Test
     void limitGrowsWithTheElectionTimeout() {
         assertThat(ProgressRule.limit(Duration.ofMillis(200))).isEqualTo(Duration.ofSeconds(2));
@@ -262,6 +302,12 @@ final class ProgressRuleTest {
         work++;
         return repeat(
                 checks, new ProgressSample(CHECK_NANOS, false, 0, Map.of(cause, work), leading, otherVoters, peers));
+    }
+
+    /** A write and a commit continue to hang for this many checks. */
+    private void hang(int checks, boolean leading, int otherVoters, List<NodeInfo> peers) {
+        Map<StallCause, Long> hanging = Map.of(StallCause.DISK, 1L, StallCause.COMMIT, 1L);
+        repeat(checks, new ProgressSample(CHECK_NANOS, false, 0, hanging, leading, otherVoters, peers));
     }
 
     private List<ProgressVerdict> idle(int checks) {

@@ -141,8 +141,6 @@ final class RaftNodeTest {
             NodeId old = group.awaitLeader();
             List<RaftNode> others = others(group, old).stream().map(group::node).toList();
             others.forEach(node -> node.setDraining(true));
-            // While each receives heartbeats, neither starts an election itself.
-            others.forEach(RaftNode::tick);
 
             group.stop(old);
 
@@ -150,6 +148,27 @@ final class RaftNodeTest {
                 others.forEach(RaftNode::tick);
                 return others.stream().anyMatch(node -> node.status().role() == LogStatus.RaftRole.LEADER);
             });
+        }
+    }
+
+    @Test
+    void drainedNodeWithTheLongestLogIsElected() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
+            NodeId old = group.awaitLeader();
+            NodeId drained = others(group, old).get(0);
+            NodeId behind = others(group, old).get(1);
+            group.node(drained).setDraining(true);
+            group.stop(behind);
+            List<String> entries = group.appendMany("e", 10);
+
+            group.stopAbruptly(old);
+            group.start(behind);
+
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
+                group.node(drained).tick();
+                return group.node(drained).status().role() == LogStatus.RaftRole.LEADER;
+            });
+            group.awaitEverywhere(entries);
         }
     }
 

@@ -1,0 +1,231 @@
+package dev.coordinator.server.raft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.google.protobuf.Message;
+import dev.coordinator.server.membership.ProgressRule;
+import dev.coordinator.server.raft.transport.PeerClient;
+import dev.coordinator.time.Time;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Changes to JRaft's behaviour for which it has no option: this class withholds or delays its requests, corrects its
+ * pre-votes, and uses its private fields. None of that changes a real vote or an entry, so Raft's safety is unaffected.
+ *
+ * <p>Only one node may have all entries, so <b>no reason may keep a node from an election for ever</b>. These are the
+ * delays, with their limits in election timeouts; {@code JRaftWorkaroundsTest} checks that they end.
+ *
+ * <ul>
+ *   <li>5 without a leader, for a node that is drained or was stalled: {@link ProgressRule#yieldTime}
+ *   <li>50 without a leader, for a node that the others don't reach: {@link PeerSilence}
+ *   <li>1 after a slow write of term or vote: {@link SlowVotes#isSettling}
+ *   <li>1 after two candidacies in a row: {@link CandidacyBackoff}
+ *   <li>5 for each rival that writes its own vote, once per term: {@link RivalCandidates}
+ *   <li>10 for a candidate that waits for a vote: {@link SlowVotes#isAwaitingVote}, {@link VoteTimer}
+ * </ul>
+ */
+final class JRaftWorkarounds {
+
+    private static final CompletableFuture<Boolean> WITHHELD = CompletableFuture.completedFuture(false);
+
+    /** Longer than an election on slow disks. A node that the others don't reach would have to hand over again. */
+    private static final int TIMEOUTS_YIELDED_IF_UNREACHABLE = 50;
+
+    private final Node node;
+    private final NodeCondition condition;
+    private final CurrentLeader currentLeader;
+    private final PeerSilence peerSilence;
+    private final SlowVotes slowVotes;
+    private final CandidacyBackoff candidacyBackoff;
+    private final Duration drainDelay;
+    private final Duration unreachableDelay;
+    private final Time time;
+
+    /** What the workarounds need to know about this node. No method may block. */
+    interface NodeCondition {
+
+        boolean isDraining();
+
+        boolean isStalled();
+
+        /** See {@link ProgressRule#electionDelay}. */
+        Duration electionDelay();
+
+        /** See {@link ProgressRule#mustStopHeartbeats}. */
+        boolean mustStopHeartbeats();
+
+        /** See {@link SnapshotSendCheck}. */
+        CompletableFuture<Boolean> maySendSnapshot(long index);
+    }
+
+    JRaftWorkarounds(
+            Node node,
+            NodeCondition condition,
+            CurrentLeader currentLeader,
+            PeerSilence peerSilence,
+            SlowVotes slowVotes,
+            Duration electionTimeout,
+            RandomGenerator random,
+            Time time) {
+        this.node = node;
+        this.condition = condition;
+        this.currentLeader = currentLeader;
+        this.peerSilence = peerSilence;
+        this.slowVotes = slowVotes;
+        this.candidacyBackoff = new CandidacyBackoff(electionTimeout, random);
+        this.drainDelay = ProgressRule.yieldTime(electionTimeout);
+        this.unreachableDelay = electionTimeout.multipliedBy(TIMEOUTS_YIELDED_IF_UNREACHABLE);
+        this.time = time;
+    }
+
+    /** Also while a transfer is in progress. Takes no lock. */
+    boolean isLeading() {
+        State state = node.getNodeState();
+        return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
+    }
+
+    /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
+    CompletableFuture<Boolean> maySend(Object request) {
+        if (request instanceof AppendEntriesRequest entries) {
+            // A leader that steps down uses the disk before it stops its heartbeats. They would prevent an election.
+            return isLeading() && !condition.mustStopHeartbeats() && !removesItsReceiver(entries)
+                    ? PeerClient.ALLOWED
+                    : WITHHELD;
+        }
+        if (request instanceof InstallSnapshotRequest offer) {
+            return condition.maySendSnapshot(offer.getMeta().getLastIncludedIndex());
+        }
+        if (request instanceof RequestVoteRequest vote) {
+            if (vote.getPreVote()) {
+                return mayStand();
+            }
+            candidacyBackoff.recordCandidacy(vote.getTerm(), time.nanoTime());
+        }
+        return PeerClient.ALLOWED;
+    }
+
+    /**
+     * Whether the request has an uncommitted entry after which its receiver is no voter. If the leader failed when only
+     * that node had the entry, there might be no further leader: the node wouldn't stand any more, and it would deny the
+     * vote that the others still need, because their logs are shorter.
+     */
+    private static boolean removesItsReceiver(AppendEntriesRequest request) {
+        for (int at = 0; at < request.getEntriesCount(); at++) {
+            EntryMeta entry = request.getEntries(at);
+            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
+                    && request.getPrevLogIndex() + 1 + at > request.getCommittedIndex()
+                    && !entry.getPeersList().contains(request.getPeerId())
+                    && !entry.getOldPeersList().contains(request.getPeerId())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A node stands for election by asking for pre-votes. One that is held back still votes and stores entries. */
+    private CompletableFuture<Boolean> mayStand() {
+        Duration withoutLeader = Collections.max(List.of(
+                condition.electionDelay(),
+                condition.isDraining() ? drainDelay : Duration.ZERO,
+                peerSilence.isTooLong() ? unreachableDelay : Duration.ZERO));
+        boolean mayStand = currentLeader.isSilentFor(withoutLeader) && !slowVotes.isSettling();
+        Duration delay = candidacyBackoff.delay(time.nanoTime());
+        if (delay.isZero()) {
+            return CompletableFuture.completedFuture(mayStand);
+        }
+        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
+        var unused = time.schedule(delay, () -> delayed.complete(mayStand));
+        return delayed;
+    }
+
+    /**
+     * Responds to another node's request for a pre-vote.
+     *
+     * @param responseOfJRaft waits for a write of term or vote that is in progress
+     */
+    Message respondToPreVote(RequestVoteRequest request, Supplier<Message> responseOfJRaft) {
+        peerSilence.recordRequest();
+        slowVotes.recordPreVoteOfRival(request);
+        Message response = responseOfJRaft.get();
+        if (!(response instanceof RequestVoteResponse vote)) {
+            return response;
+        }
+        boolean grants = vote.getGranted() || (request.getTerm() >= vote.getTerm() && supportsNewVoter(request));
+        return vote.toBuilder().setGranted(grants && !slowVotes.isSettling()).build();
+    }
+
+    /**
+     * JRaft denies a pre-vote to a node that it doesn't know as a voter. But that node may have joined while this one was
+     * behind, and may be the only one with all entries. So it gets a pre-vote on the same terms as any other. A node that
+     * was removed doesn't: its log lacks the entry that removed it.
+     */
+    private boolean supportsNewVoter(RequestVoteRequest request) {
+        Duration timeout = Duration.ofMillis(node.getOptions().getElectionTimeoutMs());
+        if (isLeading() || !currentLeader.isSilentFor(timeout)) {
+            return false;
+        }
+        Configuration voters = ((NodeImpl) node).getCurrentConf();
+        if (voters != null && voters.contains(PeerId.parsePeer(request.getServerId()))) {
+            return false;
+        }
+        LogId own = ((LogManager) field(NodeImpl.class, "logManager", node)).getLastLogId(true);
+        return new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(own) >= 0;
+    }
+
+    /** Whether this node follows the leader's request to take over. JRaft and older releases choose it by its log alone. */
+    boolean acceptsTransfer(TimeoutNowRequest request) {
+        if (condition.isStalled()) {
+            return false;
+        }
+        slowVotes.recordTransfer(request);
+        return true;
+    }
+
+    /**
+     * Sets how this node watches its leader, for the {@link FastFailureDetector}. JRaft has one setting for both times:
+     * it reads the option for the silence, and its timer for the interval of the checks.
+     */
+    void setLeaderTimeouts(Duration checkInterval, Duration maxSilence) {
+        node.resetElectionTimeoutMs(Math.toIntExact(checkInterval.toMillis()));
+        node.getOptions().setElectionTimeoutMs(Math.toIntExact(maxSilence.toMillis()));
+    }
+
+    /**
+     * Stops JRaft's thread that looks for waiting reads by index. This server makes none, but the thread would wake
+     * thirteen times a second: its period is the election jitter. To be called after {@link Node#init}.
+     */
+    void stopReadIndexScanner() {
+        Object reads = field(NodeImpl.class, "readOnlyService", node);
+        ((ExecutorService) field(ReadOnlyServiceImpl.class, "scheduledExecutorService", reads)).shutdown();
+    }
+
+    private static Object field(Class<?> type, String name, Object owner) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException changed) {
+            throw new LinkageError("this version of JRaft has no field " + name, changed);
+        }
+    }
+}
