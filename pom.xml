@@ -118,7 +118,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
@@ -129,6 +129,7 @@
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
     <long.leader-loss>${test.jit}</long.leader-loss>
+    <long.liveness>${test.jit}</long.liveness>
     <long.membership>${test.jit}</long.membership>
     <long.model>${test.jit}</long.model>
     <long.mutants>${test.jit}</long.mutants>

@@ -165,7 +165,7 @@ public final class FaultDriver {
     }
 
     /** Standard input ends when the test's process does. */
-    private static void endWithParent() {
+    static void endWithParent() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException closed) {
@@ -178,7 +178,7 @@ public final class FaultDriver {
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static void end() {
+    static void end() {
         killChildren();
         Runtime.getRuntime().halt(0);
     }

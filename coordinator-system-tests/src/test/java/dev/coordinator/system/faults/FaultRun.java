@@ -8,6 +8,7 @@ import dev.coordinator.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,7 +37,7 @@ record FaultRun(Path folder, List<String> report) {
     private static final Set<Ability> ON_DEMAND =
             Set.of(Ability.DISKS, Ability.CLOCKS, Ability.SOCKETS, Ability.PROCESS_IDS);
 
-    private static final Path RUNS = Path.of("target", "faults").toAbsolutePath();
+    static final Path RUNS = Path.of("target", "faults").toAbsolutePath();
 
     private static final Pattern SECONDS_OF_FAULTS = Pattern.compile("(\\d+) s of faults");
 
@@ -58,7 +59,7 @@ record FaultRun(Path folder, List<String> report) {
         command.addAll(java(FaultDriver.class, "-Xmx2g", "-Dupgrade.from=" + System.getProperty("upgrade.from", "")));
         command.addAll(List.of(folder.toString(), release.toString(), plan.toString()));
         abilities.forEach(ability -> command.add(ability.name()));
-        drive(command, folder.resolve("driver.log"), plan);
+        drive(command, folder.resolve("driver.log"), timeLimit(plan));
 
         Path report = folder.resolve(FaultDriver.REPORT);
         if (!Files.exists(report)) {
@@ -102,19 +103,20 @@ record FaultRun(Path folder, List<String> report) {
         return Ability.prepare(useful);
     }
 
-    private static void drive(List<String> command, Path log, Plan plan) throws IOException, InterruptedException {
+    private static Duration timeLimit(Plan plan) {
+        long estimated =
+                plan.steps().stream().mapToInt(Plan.Step::estimatedSeconds).sum();
+        return Duration.ofSeconds(600 + 3 * estimated);
+    }
+
+    /** Runs a driver until it ends or its time is over, and ends all that it has started. */
+    static void drive(List<String> command, Path log, Duration limit) throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.matches("(?i)COORD.*|.*_proxy"));
         Process driver = builder.start();
         try {
-            driver.waitFor(
-                    600
-                            + 3L
-                                    * plan.steps().stream()
-                                            .mapToInt(Plan.Step::estimatedSeconds)
-                                            .sum(),
-                    TimeUnit.SECONDS);
+            driver.waitFor(limit.toSeconds(), TimeUnit.SECONDS);
         } finally {
             driver.descendants().forEach(ProcessHandle::destroyForcibly);
             driver.destroyForcibly().waitFor();

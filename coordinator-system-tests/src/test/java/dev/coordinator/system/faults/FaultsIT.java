@@ -46,7 +46,7 @@ final class FaultsIT {
     @Test
     void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
         List<PlantedDefect> defects = Stream.of(PlantedDefect.values())
-                .filter(defect -> !defect.isInAgent())
+                .filter(defect -> !defect.isInAgent() && defect != PlantedDefect.DRAINED_NODE_NEVER_STANDS)
                 .toList();
         Path release = PlantedDefect.install(defects, folder);
         List<Property> missed =

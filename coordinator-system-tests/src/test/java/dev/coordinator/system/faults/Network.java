@@ -37,6 +37,7 @@ final class Network {
     private static final long TUNSETIFF = 0x400454caL;
     private static final int IFF_TUN = 0x01;
     private static final int IFF_NO_PI = 0x1000;
+    private static final int TCP = 6;
 
     private final Path folder;
     private final Map<Integer, NetworkNamespace> hosts = new HashMap<>();
@@ -81,9 +82,10 @@ final class Network {
         }
 
         void close() throws IOException, InterruptedException {
-            impaired.remove(this);
-            changeRoutes("del", links);
-            checkRoutes();
+            if (impaired.remove(this)) {
+                changeRoutes("del", links);
+                checkRoutes();
+            }
         }
     }
 
@@ -188,7 +190,9 @@ final class Network {
         boolean isLost = false;
         for (Impaired each : impaired) {
             if (each.links.contains(link)) {
-                boolean loses = packet.length > each.how.maxBytes() || random.nextInt(100) < each.how.lossPercent();
+                boolean loses = packet.length > each.how.maxBytes()
+                        || random.nextInt(100) < each.how.lossPercent()
+                        || isTcpTo(each.how.closedPort(), packet);
                 long delays = each.how.delay().toNanos()
                         + random.nextLong(each.how.jitter().toNanos() + 1);
                 if (loses || delays > 0) {
@@ -202,5 +206,11 @@ final class Network {
             Future<?> unused = sender.schedule(
                     () -> libc.write(device, packet, new NativeLong(packet.length)), delayNanos, TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** The protocol is at byte 9 of the IPv4 header, and the port at byte 2 of the TCP header that follows it. */
+    private static boolean isTcpTo(int port, byte[] packet) {
+        int tcpHeader = (packet[0] & 0x0f) * Integer.BYTES;
+        return packet[9] == TCP && Short.toUnsignedInt(ByteBuffer.wrap(packet).getShort(tcpHeader + 2)) == port;
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PlantedDefectTest {
 
-    /** Only a long run plants the defect of the agent, so a changed line would be noticed late. */
+    /** Only long runs plant some of the defects, so a changed line would be noticed late. */
     @Test
     void sourcesContainTheTextOfEachDefect(@TempDir Path folder) throws IOException {
         for (PlantedDefect defect : PlantedDefect.values()) {

@@ -2,6 +2,7 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.CliRunner;
 import dev.coordinator.system.faults.check.Event.CheckIn;
 import dev.coordinator.v1.ListenerCertificate;
 import java.io.IOException;
@@ -14,6 +15,17 @@ import java.util.List;
 final class Procedures {
 
     private Procedures() {}
+
+    /** Runs a command of coordctl until it succeeds. All commands on a cluster may be repeated. */
+    static void operate(CliRunner coordctl, String... arguments) {
+        Threads.awaiting("coordctl " + String.join(" ", arguments))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    CliRunner.Result result = coordctl.run(arguments);
+                    FaultDriver.log(result.toString());
+                    return result.status() == 0;
+                });
+    }
 
     static AutoCloseable reloadCertificates(Stage stage) {
         List<List<Long>> before =

@@ -20,20 +20,25 @@ final class SickNode {
     /** A grant in a pool with a name of 240 characters is logged in more than 300 bytes, and a pipe holds 64 KiB. */
     static final int GRANTS_TO_FILL_A_PIPE = 400;
 
-    private static final String LOG_WRITE = "com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage#appendEntries";
+    static final String LOG_WRITE = "com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage#appendEntries";
     private static final String FILE_WRITE = DurableFiles.class.getName() + "#writeText";
+    private static final String LOG_READ = "com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage#getEntry";
 
-    private final String host;
-    private final int debuggerPort = FreePorts.draw();
+    /** A request of another node for a part of this node's snapshot. */
+    static final String SNAPSHOT_READ = "com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor#processRequest";
+
+    private static final Duration FOREVER = Duration.ofHours(1);
+
+    private final Debugger debugger;
     private volatile CompletableFuture<Boolean> outputIsRead = CompletableFuture.completedFuture(true);
 
     SickNode(String host) {
-        this.host = host;
+        debugger = new Debugger(host, FreePorts.draw());
     }
 
     /** JVM option that {@link #holdThreads} needs. */
     String debuggerOption() {
-        return ThreadHolder.option(host, debuggerPort);
+        return debugger.option();
     }
 
     /** As {@link ServerProcess#startPiped}. */
@@ -58,12 +63,11 @@ final class SickNode {
     }
 
     ThreadHolder holdThreads(Sickness sickness) throws IOException {
-        Duration forever = Duration.ofHours(1);
         return switch (sickness) {
-            case HUNG_DISK -> hold(forever, LOG_WRITE, FILE_WRITE);
+            case HUNG_DISK -> hold(FOREVER, LOG_WRITE, FILE_WRITE);
             case SLOW_DISK -> hold(Duration.ofSeconds(1), LOG_WRITE, FILE_WRITE);
-            case BLOCKED_APPLY_THREAD -> hold(forever, LeaseStateMachine.class.getName() + "#apply");
-            case BLOCKED_RAFT_LOCK -> hold(forever, "com.alipay.sofa.jraft.storage.impl.LogManagerImpl#appendEntries");
+            case BLOCKED_APPLY_THREAD -> hold(FOREVER, LeaseStateMachine.class.getName() + "#apply");
+            case BLOCKED_RAFT_LOCK -> hold(FOREVER, "com.alipay.sofa.jraft.storage.impl.LogManagerImpl#appendEntries");
             case BLOCKED_OUTPUT, LACK_OF_MEMORY -> throw new IllegalArgumentException(sickness + " holds no thread");
         };
     }
@@ -73,8 +77,18 @@ final class SickNode {
         return hold(delay, LOG_WRITE, "sun.nio.ch.FileChannelImpl#force");
     }
 
+    /** Like {@link Sickness#HUNG_DISK}, but other nodes can't fetch old entries or a snapshot from this one either. */
+    ThreadHolder hangReadsAndWrites() throws IOException {
+        return hold(FOREVER, LOG_WRITE, FILE_WRITE, LOG_READ, SNAPSHOT_READ);
+    }
+
+    /** Lets some calls of a method pass, and blocks all later ones. The method is given as {@code class#method}. */
+    ThreadHolder blockAfter(int freeCalls, String method) throws IOException {
+        return ThreadHolder.start(debugger, FOREVER, freeCalls, method);
+    }
+
     private ThreadHolder hold(Duration delay, String... methods) throws IOException {
-        return new ThreadHolder(host, debuggerPort, delay, methods);
+        return ThreadHolder.start(debugger, delay, 0, methods);
     }
 
     /** Stops reading the output until the result is closed. The caller must make the node fill the pipe. */

@@ -330,20 +330,14 @@ final class Stage {
                 .orElseThrow();
     }
 
-    /** Runs a command of coordctl until it succeeds. All commands on a cluster may be repeated. */
+    /** See {@link Procedures#operate}. */
     void operate(String... arguments) {
         CliRunner coordctl =
                 new CliRunner().withTime(Time.system()).with("COORDCTL_ENDPOINTS", String.join(",", nodes.endpoints()));
         if (plan.has(Option.TLS)) {
             coordctl.with("COORDCTL_CA", folder.resolve("ca.crt").toString());
         }
-        Threads.awaiting("coordctl " + String.join(" ", arguments))
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> {
-                    CliRunner.Result result = coordctl.run(arguments);
-                    FaultDriver.log(result.toString());
-                    return result.status() == 0;
-                });
+        Procedures.operate(coordctl, arguments);
     }
 
     /**
