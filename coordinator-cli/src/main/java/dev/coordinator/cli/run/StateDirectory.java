@@ -438,7 +438,8 @@ final class StateDirectory implements AutoCloseable {
 
     /** Whether no program holds the lock. Returns false if the check itself was interrupted, as by Ctrl-C. */
     private boolean isUnlocked(Time time) throws IOException {
-        Process flock = new ProcessBuilder("flock", "-x", "-n", programLock.toString(), "true")
+        Process flock = SystemTool.FLOCK
+                .isolated("-x", "-n", programLock.toString(), "true")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -309,7 +309,6 @@ class RunIT {
         Process other = run("a"); // The check after each test needs a program.
         cluster.awaitProgram(pool, 0);
         Map<String, String> settings = ShellSetting.all(Files.createDirectories(cluster.file("settings")));
-        Files.delete(cluster.file("settings/other-tools/flock")); // The state directory takes it from the PATH.
         ProcessBuilder caller = ClusterFixture.withCleanEnvironment(settings, "/bin/cat", "/proc/self/environ")
                 .redirectErrorStream(true);
         caller.environment().put("COORDCTL_ENDPOINTS", cluster.nodes().endpointList());
