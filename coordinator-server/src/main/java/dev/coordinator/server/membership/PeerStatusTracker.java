@@ -32,7 +32,7 @@ public final class PeerStatusTracker {
     private static final long REPORT_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The longest time until this node asks another one that it can reach, also if it couldn't reach it before. */
+    /** The longest time from the end of a request, also of one that has failed, until the next one to the same node. */
     public static final Duration LONGEST_PAUSE = Duration.ofNanos(BACKOFF_NANOS + INTERVAL_NANOS);
 
     /**

@@ -74,7 +74,7 @@ public final class ProgressRule {
         BACKLOG,
         /** Another thread that every check-in needs. */
         THREADS,
-        /** The leader receives no requests of its followers, so they can't forward check-ins to it. */
+        /** The leader receives no requests of most followers, so they can't forward check-ins to it. */
         NETWORK,
         /** The leader's entries are not applied, for whatever reason. */
         COMMIT

@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
  *
  * <ul>
  *   <li>5 without a leader, for a node that is drained or was stalled: {@link ProgressRule#yieldTime}
- *   <li>50 without a leader, for a node that the others don't reach: {@link PeerSilence}
+ *   <li>50 without a leader, for a former leader that the others still don't reach: {@link LeaderReachability}
  *   <li>1 after a slow write of term or vote: {@link SlowVotes#isSettling}
  *   <li>1 after two candidacies in a row: {@link CandidacyBackoff}
  *   <li>5 for each rival that writes its own vote, once per term: {@link RivalCandidates}
@@ -54,7 +54,6 @@ final class JRaftWorkarounds {
     private final Node node;
     private final NodeCondition condition;
     private final CurrentLeader currentLeader;
-    private final PeerSilence peerSilence;
     private final SlowVotes slowVotes;
     private final CandidacyBackoff candidacyBackoff;
     private final Duration drainDelay;
@@ -67,6 +66,12 @@ final class JRaftWorkarounds {
         boolean isDraining();
 
         boolean isStalled();
+
+        /** See {@link LeaderReachability#hasFailedAsLeader}. */
+        boolean wasUnreachableAsLeader();
+
+        /** Whether the roster has this node. */
+        boolean isMember(PeerId peer);
 
         /** See {@link ProgressRule#electionDelay}. */
         Duration electionDelay();
@@ -82,7 +87,6 @@ final class JRaftWorkarounds {
             Node node,
             NodeCondition condition,
             CurrentLeader currentLeader,
-            PeerSilence peerSilence,
             SlowVotes slowVotes,
             Duration electionTimeout,
             RandomGenerator random,
@@ -90,7 +94,6 @@ final class JRaftWorkarounds {
         this.node = node;
         this.condition = condition;
         this.currentLeader = currentLeader;
-        this.peerSilence = peerSilence;
         this.slowVotes = slowVotes;
         this.candidacyBackoff = new CandidacyBackoff(electionTimeout, random);
         this.drainDelay = ProgressRule.yieldTime(electionTimeout);
@@ -128,11 +131,14 @@ final class JRaftWorkarounds {
      * Whether the request has an uncommitted entry after which its receiver is no voter. If the leader failed when only
      * that node had the entry, there might be no further leader: the node wouldn't stand any more, and it would deny the
      * vote that the others still need, because their logs are shorter.
+     *
+     * <p>A node that joins needs all older entries. Those of earlier terms may look uncommitted after a restart.
      */
     private static boolean removesItsReceiver(AppendEntriesRequest request) {
         for (int at = 0; at < request.getEntriesCount(); at++) {
             EntryMeta entry = request.getEntries(at);
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
+                    && entry.getTerm() == request.getTerm()
                     && request.getPrevLogIndex() + 1 + at > request.getCommittedIndex()
                     && !entry.getPeersList().contains(request.getPeerId())
                     && !entry.getOldPeersList().contains(request.getPeerId())) {
@@ -147,7 +153,7 @@ final class JRaftWorkarounds {
         Duration withoutLeader = Collections.max(List.of(
                 condition.electionDelay(),
                 condition.isDraining() ? drainDelay : Duration.ZERO,
-                peerSilence.isTooLong() ? unreachableDelay : Duration.ZERO));
+                condition.wasUnreachableAsLeader() ? unreachableDelay : Duration.ZERO));
         boolean mayStand = currentLeader.isSilentFor(withoutLeader) && !slowVotes.isSettling();
         Duration delay = candidacyBackoff.delay(time.nanoTime());
         if (delay.isZero()) {
@@ -164,8 +170,10 @@ final class JRaftWorkarounds {
      * @param responseOfJRaft waits for a write of term or vote that is in progress
      */
     Message respondToPreVote(RequestVoteRequest request, Supplier<Message> responseOfJRaft) {
-        peerSilence.recordRequest();
-        slowVotes.recordPreVoteOfRival(request);
+        // A node that was removed and still runs keeps asking, but no candidate asks it.
+        if (condition.isMember(PeerId.parsePeer(request.getServerId()))) {
+            slowVotes.recordPreVoteOfRival(request);
+        }
         Message response = responseOfJRaft.get();
         if (!(response instanceof RequestVoteResponse vote)) {
             return response;

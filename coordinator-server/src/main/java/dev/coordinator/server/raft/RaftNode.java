@@ -86,7 +86,7 @@ public final class RaftNode implements ReplicatedLog {
     private final PeerServer server;
     private final FastFailureDetector failureDetector;
     private final JRaftWorkarounds workarounds;
-    private final PeerSilence peerSilence;
+    private final LeaderReachability reachability;
     private final SlowVotes slowVotes;
     private final ProgressMonitor progressMonitor;
     private final Time time;
@@ -108,7 +108,7 @@ public final class RaftNode implements ReplicatedLog {
         this.directory = directory;
         pace = new Pace(time);
         currentLeader = new CurrentLeader(time);
-        peerSilence = new PeerSilence(time);
+        reachability = new LeaderReachability(time);
         currentLeader.onChange(pace::alert);
         peerAddressResolver = new PeerAddressResolver(rosterHolder);
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
@@ -131,7 +131,7 @@ public final class RaftNode implements ReplicatedLog {
                 peerAddressResolver,
                 settings.tls(),
                 this::nodeInfo,
-                this::infoRequested,
+                this::receiveRoster,
                 time);
         server = new PeerServer(
                 PeerAddressResolver.endpoint(settings.bind()),
@@ -151,7 +151,6 @@ public final class RaftNode implements ReplicatedLog {
                 node,
                 new Condition(),
                 currentLeader,
-                peerSilence,
                 slowVotes,
                 settings.electionTimeout(),
                 new SplittableRandom(),
@@ -164,7 +163,7 @@ public final class RaftNode implements ReplicatedLog {
                         StallCause.APPLY, stateMachine.work()::current,
                         StallCause.BACKLOG, sampler.backlog()::current,
                         StallCause.NETWORK, this::waitForFollowers,
-                        StallCause.COMMIT, () -> workarounds.isLeading() ? pending.waiting() : WorkMarker.IDLE),
+                        StallCause.COMMIT, this::waitForCommit),
                 pace,
                 time);
         progressMonitor.watch(sampler.executor());
@@ -243,7 +242,7 @@ public final class RaftNode implements ReplicatedLog {
      * @param onStall receives whether this node is stalled, whenever that changes; may block
      */
     public void monitorProgress(List<Executor> executors, Duration peerRequestPause, Consumer<Boolean> onStall) {
-        peerSilence.expectRequestsEvery(peerRequestPause);
+        reachability.expectRequestsEvery(peerRequestPause);
         executors.forEach(progressMonitor::watch);
         progressMonitor.setListener(onStall);
     }
@@ -306,20 +305,21 @@ public final class RaftNode implements ReplicatedLog {
 
     /** For the {@link ProgressMonitor}: the same number for as long as the followers don't reach this leader. */
     private long waitForFollowers() {
-        boolean waits = workarounds.isLeading()
-                && peerSilence.isTooLong()
-                && !peerAddressResolver.votersExcept(name).isEmpty();
-        return waits ? 1 : WorkMarker.IDLE;
+        int otherVoters = peerAddressResolver.votersExcept(name).size();
+        return reachability.check(workarounds.isLeading(), otherVoters) ? 1 : WorkMarker.IDLE;
     }
 
-    private void leaderHasSent() {
-        currentLeader.recordContact();
-        peerSilence.recordRequest();
+    /** For the {@link ProgressMonitor}. A new leader's first entry is JRaft's own, and may wait for this node's disk. */
+    private long waitForCommit() {
+        if (!workarounds.isLeading()) {
+            return WorkMarker.IDLE;
+        }
+        long proposed = pending.waiting();
+        return proposed == WorkMarker.IDLE && currentLeader.current().isEmpty() ? storage.write() : proposed;
     }
 
-    /** Called for each request for this node's info. Stores the roster that came with it. */
-    private void infoRequested(byte[] roster) {
-        peerSilence.recordRequest();
+    /** Stores the roster that a node sent with its request for this node's info. */
+    private void receiveRoster(byte[] roster) {
         if (roster.length > 0) {
             executors.snapshots().execute(() -> rosterFile.receive(roster));
         }
@@ -446,8 +446,12 @@ public final class RaftNode implements ReplicatedLog {
         }));
         directory.markStarted();
         RaftRpcHandlers.register(
-                server, executors.requests(), failureDetector::connectionClosed, this::leaderHasSent, workarounds);
-        peers.registerOn(server);
+                server,
+                executors.requests(),
+                failureDetector::connectionClosed,
+                currentLeader::recordContact,
+                workarounds);
+        peers.registerOn(server, reachability::recordRequest);
         listen(settings.bind());
         sampler.start();
         progressMonitor.start();
@@ -564,6 +568,16 @@ public final class RaftNode implements ReplicatedLog {
         }
 
         @Override
+        public boolean wasUnreachableAsLeader() {
+            return reachability.hasFailedAsLeader();
+        }
+
+        @Override
+        public boolean isMember(PeerId peer) {
+            return peerAddressResolver.member(peer).isPresent();
+        }
+
+        @Override
         public boolean isStalled() {
             return progressMonitor.progress().stalled();
         }
@@ -612,6 +626,7 @@ public final class RaftNode implements ReplicatedLog {
         @Override
         public void transferTo(NodeInfo successor) {
             currentLeader.recordContact(); // The delay of this node's next candidacy counts from here.
+            reachability.recordHandOver();
             if (node.transferLeadershipTo(PeerAddressResolver.peerId(successor.node(), successor.storageId()))
                     .isOk()) {
                 LOG.info("event=handing-over-leadership why=stalled to={}", successor.node());

@@ -78,8 +78,15 @@ final class RaftPeerTransport implements PeerTransport {
         tls.ifPresent(client::enableTls);
     }
 
-    void registerOn(RpcServer server) {
-        server.registerProcessor(new PeerRequestProcessor(clusterId, nodeInfo, rosterReceiver, service::get, executor));
+    /** @param onRequest receives the remote address of each request; must not block */
+    void registerOn(RpcServer server, Consumer<String> onRequest) {
+        server.registerProcessor(new PeerRequestProcessor(clusterId, nodeInfo, rosterReceiver, service::get, executor) {
+            @Override
+            public void handleRequest(RpcContext context, PeerRpcRequest request) {
+                onRequest.accept(context.getRemoteAddress());
+                super.handleRequest(context, request);
+            }
+        });
     }
 
     @Override
@@ -249,7 +256,7 @@ final class RaftPeerTransport implements PeerTransport {
      * Processor of requests from other nodes: passes them to the service if they are for this cluster and a service
      * exists.
      */
-    static final class PeerRequestProcessor implements RpcProcessor<PeerRpcRequest> {
+    static class PeerRequestProcessor implements RpcProcessor<PeerRpcRequest> {
 
         private static final Logger LOG = LoggerFactory.getLogger(PeerRequestProcessor.class);
 

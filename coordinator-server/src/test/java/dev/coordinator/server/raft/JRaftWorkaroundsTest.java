@@ -32,11 +32,10 @@ final class JRaftWorkaroundsTest {
 
     private final ManualTime time = new ManualTime();
     private final CurrentLeader currentLeader = new CurrentLeader(time);
-    private final PeerSilence peerSilence = new PeerSilence(time);
     private final SlowVotes slowVotes = new SlowVotes(TIMEOUT, time);
     private final FakeNode node = new FakeNode();
-    private final JRaftWorkarounds workarounds = new JRaftWorkarounds(
-            node, node, currentLeader, peerSilence, slowVotes, TIMEOUT, new SplittableRandom(1), time);
+    private final JRaftWorkarounds workarounds =
+            new JRaftWorkarounds(node, node, currentLeader, slowVotes, TIMEOUT, new SplittableRandom(1), time);
 
     @Test
     void healthyNodeStandsAtOnce() {
@@ -58,16 +57,12 @@ final class JRaftWorkaroundsTest {
     }
 
     @Test
-    void nodeThatNoOtherReachesStandsAfterFiftyTimeoutsOrWhenOneAsksForItsPreVote() {
-        peerSilence.expectRequestsEvery(Duration.ofSeconds(12));
+    void formerLeaderThatTheOthersDoNotReachStandsAfterFiftyTimeouts() {
+        node.wasUnreachableAsLeader = true;
+
         time.advance(TIMEOUT.multipliedBy(50).minus(MOMENT));
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
         time.advance(MOMENT);
-        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
-
-        currentLeader.recordContact();
-        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
-        workarounds.respondToPreVote(voteRequest(true, 2), () -> DENIAL);
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
     }
 
@@ -123,6 +118,10 @@ final class JRaftWorkaroundsTest {
         assertThat(workarounds.maySend(entries("c:1", 8, data, removal))).isCompletedWithValue(false);
         // A node that joins needs all old entries.
         assertThat(workarounds.maySend(entries("c:1", 9, data, removal))).isCompletedWithValue(true);
+        // A leader that has restarted doesn't know yet that those of earlier terms are committed.
+        AppendEntriesRequest afterRestart =
+                entries("c:1", 0, data, removal).toBuilder().setTerm(2).build();
+        assertThat(workarounds.maySend(afterRestart)).isCompletedWithValue(true);
     }
 
     @Test
@@ -169,6 +168,7 @@ final class JRaftWorkaroundsTest {
 
         State state = State.STATE_FOLLOWER;
         boolean isDraining;
+        boolean wasUnreachableAsLeader;
         boolean mustStopHeartbeats;
         Duration electionDelay = Duration.ZERO;
 
@@ -192,6 +192,16 @@ final class JRaftWorkaroundsTest {
         @Override
         public boolean isDraining() {
             return isDraining;
+        }
+
+        @Override
+        public boolean wasUnreachableAsLeader() {
+            return wasUnreachableAsLeader;
+        }
+
+        @Override
+        public boolean isMember(PeerId peer) {
+            return getCurrentConf().contains(peer);
         }
 
         @Override

@@ -63,7 +63,7 @@ final class RaftPeerTransportTest {
 
     @BeforeEach
     void startB() {
-        b.registerOn(serverOfB);
+        b.registerOn(serverOfB, address -> {});
         serverOfB.init(null);
     }
 

@@ -15,7 +15,7 @@ enum LastingFailure {
     DEAF,
     /** Packets from it are lost. */
     MUTE,
-    /** It can connect to the other nodes, but they can't connect to it. */
+    /** It can connect to the other nodes, but the healthy ones can't connect to it. */
     FIREWALLED,
     /** Neither reads nor writes end. */
     HUNG_DISK;
@@ -25,7 +25,8 @@ enum LastingFailure {
      *
      * @return whether the failure has had an effect yet
      */
-    BooleanSupplier inflict(LivenessStage stage, int node) throws IOException, InterruptedException {
+    BooleanSupplier inflict(LivenessStage stage, int node, List<Integer> healthy)
+            throws IOException, InterruptedException {
         List<Integer> victim = List.of(node);
         return switch (this) {
             case KILLED -> {
@@ -41,7 +42,7 @@ enum LastingFailure {
             case MUTE -> losesPackets(stage.impair(Link.from(victim, stage.all), Impairment.CUT));
             case FIREWALLED -> {
                 int port = stage.nodes.node(node).addresses().raftPort();
-                yield losesPackets(stage.impair(Link.from(stage.all, victim), Impairment.firewall(port)));
+                yield losesPackets(stage.impair(Link.from(healthy, victim), Impairment.firewall(port)));
             }
             case HUNG_DISK -> {
                 ThreadHolder disk = stage.untilRepair(stage.patients.get(node).hangReadsAndWrites());

@@ -94,7 +94,7 @@ public final class LivenessDriver {
         situation.beforeFailure();
         List<BooleanSupplier> effects = new ArrayList<>();
         for (int victim : roles.victims()) {
-            effects.add(tested.failure().inflict(stage, victim));
+            effects.add(tested.failure().inflict(stage, victim, roles.healthy()));
         }
         if (isolation.isPresent()) {
             isolation.get().close();
@@ -127,7 +127,6 @@ public final class LivenessDriver {
     private Optional<Network.Impaired> makeLogsDiffer(Situation situation, LivenessRoles roles) throws Exception {
         int leader = roles.leader();
         if (roles.longestLog().isEmpty()) {
-            situation.logsBeginToDiffer();
             return Optional.empty();
         }
         List<Integer> shorter = roles.withShorterLog();

@@ -73,7 +73,7 @@ interface Situation {
         ThreadHolder reads = block(stage, roles.leader(), 0, SickNode.SNAPSHOT_READ);
         cut.close();
         stage.awaitUndisturbed("a request for the snapshot", roles.leader(), () -> reads.calls() > 0);
-        return releasedIfHealthy(reads, roles.leader(), roles);
+        return endedAfterFailure(() -> releaseIfHealthy(reads, roles.leader(), roles));
     }
 
     private static long awaitSnapshotAfter(long index, LivenessStage stage, int node) {
@@ -111,9 +111,7 @@ interface Situation {
 
             @Override
             public void afterFailure() {
-                if (roles.healthy().contains(roles.subject())) {
-                    writes.close();
-                }
+                releaseIfHealthy(writes, roles.subject(), roles);
             }
         };
     }
@@ -128,7 +126,7 @@ interface Situation {
 
     /**
      * JRaft removes a voter with two entries: the first has the old and the new voters, and the second only the new ones.
-     * The leader is stopped between them, so that the second reaches only some nodes.
+     * The leader is stopped between them, until the victims have failed, or until the second can reach only some nodes.
      */
     private static Situation leaving(LivenessStage stage, LivenessRoles roles) throws Exception {
         int subject = roles.subject();
@@ -139,6 +137,15 @@ interface Situation {
             @Override
             public void logsBeginToDiffer() {
                 secondEntry.close();
+            }
+
+            @Override
+            public void afterFailure() {
+                releaseIfHealthy(secondEntry, roles.leader(), roles);
+                stage.require(
+                        roles.healthy().stream()
+                                .allMatch(node -> stage.nodes.node(node).isAlive()),
+                        "the leader was blocked for so long that it has stopped itself");
             }
 
             /** A leader may keep the entry that removes a node from that node. */
@@ -156,9 +163,29 @@ interface Situation {
 
     private static Situation transfer(LivenessStage stage, LivenessRoles roles) throws Exception {
         ThreadHolder takeOver = block(stage, roles.subject(), 0, TAKE_OVER);
-        stage.beginTransfer(roles.leader(), roles.subject());
-        stage.awaitUndisturbed("the request to take over", roles.leader(), () -> takeOver.calls() > 0);
-        return releasedIfHealthy(takeOver, roles.subject(), roles);
+        Runnable begin = () -> {
+            stage.beginTransfer(roles.leader(), roles.subject());
+            stage.awaitUndisturbed("the request to take over", roles.leader(), () -> takeOver.calls() > 0);
+        };
+        // A subject with a shorter log must be asked while it still has all entries. It then follows a request that the
+        // leader has given up.
+        boolean isAskedFirst = roles.withShorterLog().contains(roles.subject());
+        if (isAskedFirst) {
+            begin.run();
+        }
+        return new Situation() {
+            @Override
+            public void beforeFailure() {
+                if (!isAskedFirst) {
+                    begin.run();
+                }
+            }
+
+            @Override
+            public void afterFailure() {
+                releaseIfHealthy(takeOver, roles.subject(), roles);
+            }
+        };
     }
 
     /** The leader last: while its peers are healthy, it would hand over. */
@@ -197,8 +224,11 @@ interface Situation {
         return stage.untilRepair(stage.patients.get(node).blockAfter(freeCalls, method));
     }
 
-    private static Situation releasedIfHealthy(ThreadHolder holder, int node, LivenessRoles roles) {
-        return roles.healthy().contains(node) ? endedAfterFailure(holder) : new Situation() {};
+    /** The threads of a victim stay blocked until the repair: a frozen node couldn't release them. */
+    private static void releaseIfHealthy(ThreadHolder holder, int node, LivenessRoles roles) {
+        if (roles.healthy().contains(node)) {
+            holder.close();
+        }
     }
 
     private static Situation endedAfterFailure(AutoCloseable obstacle) {
